@@ -365,7 +365,8 @@ enum st_code st_git_run(struct st_git *g, struct st_git_call *call)
 
     ST_AUTO(st_arena_reset) struct st_arena memory = {0};
     const char *const *given = call->args;
-    call->args = st_git_flushing_args(g, call, &memory);
+    char receiver[ST_PATH_SIZE];
+    call->args = st_git_flushing_args(g, call, &memory, receiver);
 
     enum st_code code = st_git_answered(g);
     if (code == ST_OK && call->args == NULL && given != NULL)
@@ -378,6 +379,8 @@ enum st_code st_git_run(struct st_git *g, struct st_git_call *call)
         code = run(g, call);
     }
     call->args = given;
+    if (receiver[0] == '/')
+        st_git_flush_refs(receiver);
     if (code != ST_OK)
         call->status = -1;
     g->status = call->status;

@@ -32,9 +32,11 @@ void st_git_serve(struct st_process *process, struct st_git_running *running, si
 /* Puts the last lines of standard error into the call's message, as one line. */
 void st_git_keep_message(struct st_git_running *running);
 
-/* The call's arguments. If it is a push whose receiver runs here, they make that flush. NULL: out of memory. */
+/* The call's arguments. If it is a push whose receiver runs here, they make that flush, and `repository` gets its
+ * path for st_git_flush_refs(). Otherwise that is empty. NULL: out of memory. */
 const char *const *st_git_flushing_args(const struct st_git *g, const struct st_git_call *call,
-                                        struct st_arena *memory);
+                                        struct st_arena *memory, char repository[ST_PATH_SIZE]);
+void st_git_flush_refs(const char *repository);
 
 /* --- git_command.c ---------------------------------------------------------------------------- */
 

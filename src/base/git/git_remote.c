@@ -3,6 +3,7 @@
 
 #include "base/git/git_address.h"
 #include "base/git/git_internal.h"
+#include "base/os/file_flush.h"
 #include "base/util/text_scan.h"
 
 #include <inttypes.h>
@@ -108,7 +109,8 @@ enum st_code st_git_remote_read(struct st_git *g, const char *name, uint64_t rep
     return st_git_remote_recheck(g, name, out);
 }
 
-static bool starts_usual_receiver(const struct st_git *g, const struct st_git_call *push)
+static bool starts_usual_receiver(const struct st_git *g, const struct st_git_call *push,
+                                  char repository[ST_PATH_SIZE])
 {
     struct st_git_remote read;
     const struct st_git_remote *remote = push->remote;
@@ -121,19 +123,36 @@ static bool starts_usual_receiver(const struct st_git *g, const struct st_git_ca
             return false;
         remote = &read;
     }
-    return remote->is_listed && remote->is_local && !remote->has_helper &&
-           !remote->has_receive_pack;
+    if (!remote->is_listed || !remote->is_local || remote->has_helper || remote->has_receive_pack)
+        return false;
+
+    const char *url = remote->push_url[0] != '\0' ? remote->push_url : st_git_call_remote(push);
+    st_git_url_address(g, url, repository);
+    return true;
 }
 
 /* Git passes no setting on to the receiver, so that needs a command of its own. A host would refuse it. */
 const char *const *st_git_flushing_args(const struct st_git *g, const struct st_git_call *call,
-                                        struct st_arena *memory)
+                                        struct st_arena *memory, char repository[ST_PATH_SIZE])
 {
+    repository[0] = '\0';
     bool is_push = call->network && st_git_call_is(call, "push");
-    if (!is_push || !starts_usual_receiver(g, call))
+    if (!is_push || !starts_usual_receiver(g, call, repository))
         return call->args;
     return st_git_with_option(call->args, "--receive-pack=git -c " ST_GIT_FLUSHING " receive-pack",
                               memory);
+}
+
+/* Git flushes a ref's file, but not the rename that puts it in place. A power cut would then rewind the ledger. */
+void st_git_flush_refs(const char *repository)
+{
+    struct st_pathname inner = st_path_in(repository, ".git");
+    const char *git_dir = st_is_directory(inner.text) ? inner.text : repository;
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    st_buf_add_item(&paths, st_str_of(st_path_in(git_dir, "refs/strata").text));
+    if (st_is_directory(st_path_in(git_dir, "reftable").text))
+        st_buf_add_item(&paths, st_str_of(st_path_in(git_dir, "reftable").text));
+    st_paths_flush(st_buf_str(&paths));
 }
 
 void st_git_add_people(const struct st_git_remote *remote, const char *name, struct st_buf *script)

@@ -72,3 +72,9 @@ LIST='^pwrite64 .*/views/tracked'
     same "$(before "$RECORD" <<<"$calls" | grep -c '^syncfs a/')" 1
     hasnt "$calls" 'fsync a/notes'
 }
+
+@test "a push to a local path flushes the folder of its refs" {
+    begin
+    echo '- second' >>a/notes/plan.md
+    calls_of_sync a | grep -x 'fsync hub/refs/strata'
+}
