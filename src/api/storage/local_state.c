@@ -75,7 +75,8 @@ static const struct st_local_row in_state[] = {
      "Rules that are not in `.git/info` yet, because of a restore or a sandbox; exceptions that `track` has ended; "
      "a mark that a linked worktree has changed rules."},
     {"views/private* views/grants/", ST_OMIT, ST_NO_TEXT, "Fingerprints of private files; since when this machine has its open grants."},
-    {"memory-requests/ memory-mirrors/", ST_COPY, ST_NO_TEXT, "Which clone has [which project's memory](project-memory.md)."},
+    {"memory-requests/ memory-mirrors/ memory-too-long/", ST_COPY, ST_NO_TEXT,
+     "Which clone has [which project's memory](project-memory.md), and which combined index is too long."},
 
     {".gitignore", ST_COPY, ST_NO_TEXT, "Keeps the state out of commits."},
     {"*.lock landers/ *.new", ST_OMIT, ST_NO_TEXT, "A lock for each activity and merge queue process; unfinished writes."},
