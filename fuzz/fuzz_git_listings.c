@@ -40,7 +40,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n)
     /* Git's and OpenSSH's settings have no items, so only the sanitizers judge these. */
     struct st_git_ssh_host host;
     (void)st_git_address_ssh_host(text, &host);
-    (void)st_ssh_is_openssh(all, ST_STR(""));
+    (void)st_ssh_program_of(all, ST_STR(""));
     (void)st_ssh_config_forbids_multiplexing(all);
 
     free(text);

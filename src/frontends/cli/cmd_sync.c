@@ -213,6 +213,13 @@ static void prepare_unit(struct syncing *y, const strata_sync_result *r)
         y->unit_remote = cli_format(y->c, "%s", r->remote);
 }
 
+static bool worth_trying_again(int status)
+{
+    return status == 0 || status == strata_code_exit(STRATA_TIMEOUT) ||
+           status == strata_code_exit(STRATA_UNAVAILABLE) ||
+           status == strata_code_exit(STRATA_DAMAGED);
+}
+
 /* An outage would fill the service's log, so only a change of the outcome is news. A script gets each error. */
 static bool is_news(struct syncing *y, size_t index, int code)
 {
@@ -222,9 +229,13 @@ static bool is_news(struct syncing *y, size_t index, int code)
 static int conclude(struct syncing *y, size_t index, int code, const strata_error *error)
 {
     int status = strata_code_exit(code);
-    if (is_news(y, index, code) && code != STRATA_OK)
+    bool is_logged = y->watching && !y->c->json && worth_trying_again(status);
+    if (code != STRATA_OK && !is_logged)
         status = cli_fail_with(y->c, code, error);
-    else if (y->watching && code != y->errors[index].code)
+    else if (code != STRATA_OK && is_news(y, index, code))
+        cli_warn(y->c, "%s: %s%s%s", y->remotes[index], error->message,
+                 error->hint[0] != '\0' ? "; " : "", error->hint);
+    else if (code == STRATA_OK && y->watching && y->errors[index].code != STRATA_OK)
         cli_note(y->c, "%s: syncing again", y->remotes[index]);
 
     if (y->watching) {
@@ -280,13 +291,6 @@ static int sync_all(struct syncing *y)
         status = status == 0 ? one : status;
     }
     return status;
-}
-
-static bool worth_trying_again(int status)
-{
-    return status == 0 || status == strata_code_exit(STRATA_TIMEOUT) ||
-           status == strata_code_exit(STRATA_UNAVAILABLE) ||
-           status == strata_code_exit(STRATA_DAMAGED);
 }
 
 /* Leaves out the notices that the round before had too. `last` keeps them. */

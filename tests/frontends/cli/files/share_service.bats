@@ -104,6 +104,7 @@ begin() {
     patiently warnings_are ""
     patiently grep -q "syncing again" "$HOME/unit.log"
     same "$(grep -c "git fetch failed" "$HOME/unit.log")" 1
+    hasnt "$(cat "$HOME/unit.log")" hint:
 }
 
 @test "share, status and doctor warn of a service that stops at logout, except on a desktop" {
