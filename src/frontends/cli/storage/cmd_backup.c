@@ -311,7 +311,10 @@ const struct cli_command cli_backup_commands[] = {
      "The file has all records, the ledger, archives and kept output. It may hold secrets, so only "
      "you can read it. If FILE is a directory, the backup gets a new name, with the date, the time "
      "and the project. Without --overwrite, no file is replaced. The "
-     "disk needs room for the unpacked state, too.",
+     "disk needs room for the unpacked state, too.\n\n"
+     "After `strata share --clients`, back up and restore with -C ~/.claude. The backup includes "
+     "the files of Codex and each project's memory. They return when you run `strata share "
+     "--clients` after the restore.",
      {{"strata backup ../monday.tar.gz", "one file"},
       {"strata backup /mnt/backups", "a new file each time, as from cron"}},
      cmd_backup, CLI_OPENS | CLI_READS},

@@ -48,12 +48,17 @@ consolidate() { # consolidate MACHINE PROJECT NEW TOPIC...: moves the topics' fa
     local folder topic
     start_session "$1" "$2"
     folder=$(memory_of "$1" "$2")
+    cp "$folder/MEMORY.md" index
     for topic in "${@:4}"; do
         cat "$folder/$topic.md" >>"$folder/$3.md"
         rm "$folder/$topic.md"
-        sed -i "/($topic.md)/d" "$folder/MEMORY.md"
+        sed -i "/($topic.md)/d" index
     done
-    echo "- [$3]($3.md)" >>"$folder/MEMORY.md"
+    echo "- [$3]($3.md)" >>index
+
+    # A save is dated by its file, which the fake clock does not reach.
+    touch -d "$(cat "$STRATA_PASSED") seconds" index
+    mv index "$folder/MEMORY.md"
 }
 
 first_week() {
