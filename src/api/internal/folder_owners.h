@@ -9,6 +9,7 @@
 #define ST_FOLDER_OWNERS_H
 
 #include "base/os/file_io.h"
+#include "strata.h"
 
 /* `root` is a real path. A failure is ignored, because a sandbox may hide that place. */
 void st_shared_folder_register(const char *root);
@@ -16,5 +17,8 @@ void st_shared_folder_register(const char *root);
 void st_shared_folders_each(void (*visit)(void *arg, const char *root), void *arg);
 /* Whether another workspace than that of `root` owns the folder with the real path `target`. */
 bool st_folder_has_other_owner(const char *root, const char *target, struct st_pathname *owner);
+/* Under the lock: removes the links to clients' folders that have another owner. The caller then drops the entries
+ * behind them, so no file counts as deleted. */
+int st_owned_folders_yield(strata *s);
 
 #endif

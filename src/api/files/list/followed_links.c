@@ -2,7 +2,6 @@
 #include "api/files/list/followed_links.h"
 
 #include "api/files/list/entry_state.h"
-#include "api/internal/folder_owners.h"
 #include "base/git/git_layout.h"
 #include "base/os/path_names.h"
 
@@ -394,8 +393,6 @@ enum st_code st_followed_links_begin(const char *root, const struct st_followed_
     }
     if (text.failed)
         return st_fail(fault, ST_NO_MEMORY, "out of memory");
-
-    st_shared_folder_register(root);
     return st_file_put(st_env_posix(), list_file(root).text, st_buf_str(&text), true, fault);
 }
 
@@ -435,29 +432,6 @@ int st_followed_link_remove(strata *s, const char *name)
     if (st_followed_target(s, name) != NULL)
         (void)st_file_remove(st_path_in(s->files->root, "%s", name).text);
     return set_in_list(s, name, NULL);
-}
-
-/* The caller then drops the entries behind such a link, so no file counts as deleted. */
-int st_followed_links_yield(strata *s)
-{
-    if (!st_files_have_links(s))
-        return STRATA_OK;
-
-    st_shared_folder_register(s->files->root);
-    int code = STRATA_OK;
-    for (struct st_str rest = ST_STR(ST_LINKED_HOMES); code == STRATA_OK && rest.n > 0;) {
-        struct st_str name = st_take_until(&rest, ' ');
-        const char *target = look_up(s, BY_NAME, name);
-        struct st_pathname owner;
-        if (target == NULL || !st_folder_has_other_owner(s->files->root, target, &owner))
-            continue;
-
-        char link[ST_NAME_SIZE_MAX + 1];
-        snprintf(link, sizeof link, "%.*s", (int)name.n, name.p);
-        st_lib_notice(s, ST_OTHER_OWNER "; nothing is deleted", target, owner.text);
-        code = st_followed_link_remove(s, link);
-    }
-    return code;
 }
 
 static void remove_link(void *root, const struct st_followed_link *link)

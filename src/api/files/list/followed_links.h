@@ -44,8 +44,6 @@ int st_followed_link_remove(strata *s, const char *name);
 /* The installer may replace a skill's folder with a link to ~/.agents. Then its old files count as deleted. */
 bool st_path_is_behind_skill_link(strata *s, const char *path);
 
-/* Under the lock: removes the links to clients' folders that another workspace owns (folder_owners.h). */
-int st_followed_links_yield(strata *s);
 /* Makes the missing links again, and hides them from Git. `git clean -x` removes them. */
 void st_followed_links_restore(strata *s);
 void st_link_list_release(struct st_link_list *list);

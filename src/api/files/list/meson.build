@@ -2,7 +2,6 @@
 hot_sources += files(
   'entry_state.c',
   'file_list.c',
-  'folder_owners.c',
   'followed_links.c',
   'grant_marks.c',
   'linked_worktree.c',

@@ -5,6 +5,7 @@ library_sources += files(
   'erased_paths.c',
   'exceptions.c',
   'file_facts.c',
+  'folder_owners.c',
   'home_leaks.c',
   'ignore_rules.c',
   'left_out.c',

@@ -20,5 +20,6 @@ program_sources += files(
   'project_clone.c',
   'project_places.c',
   'projects.c',
+  'projects_hook.c',
   'shell_naming.c',
 )

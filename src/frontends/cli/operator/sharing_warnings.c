@@ -13,7 +13,7 @@
 #include "engine/privacy/file_verdict.h"
 #include "frontends/cli/agents/projects.h"
 #include "frontends/cli/common/service_check.h"
-#include "frontends/cli/share/share.h"
+#include "frontends/cli/agents/projects_hook.h"
 
 #include <inttypes.h>
 
@@ -195,7 +195,7 @@ json_t *sharing_warnings(struct cli *c, bool with_left_out)
 {
     json_auto_t *warnings = json_array();
     service_check(c, is_shared_folder(c), add_service_warning, warnings);
-    const char *clients_trouble = is_shared_folder(c) ? share_clients_trouble(c) : NULL;
+    const char *clients_trouble = is_shared_folder(c) ? projects_hook_trouble(c) : NULL;
     if (clients_trouble != NULL)
         add_warning(warnings, "clients_setup", out_json_line("%s", clients_trouble));
     (void)st_replicas_overdue_each(c->s, add_silent, warnings);

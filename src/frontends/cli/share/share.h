@@ -77,8 +77,6 @@ int share_clients_look(struct share *sh);
 bool share_has_links(struct share *sh);
 /* Whether this run adds that link to a client's folder. */
 bool share_gains_link(struct share *sh, const char *name);
-/* For `status`: why new memory does not travel, with the remedy; NULL. */
-const char *share_clients_trouble(struct cli *c);
 const char *share_describe_links(struct share *sh);
 int share_add_links(struct share *sh);
 bool share_has_hook(struct share *sh);

@@ -14,30 +14,14 @@
 #include "base/os/file_replace.h"
 #include "frontends/cli/agents/client_setup.h"
 #include "frontends/cli/agents/projects.h"
-#include "frontends/cli/common/client_paths.h"
-#include "runner/clients/hook_guard.h"
 #include "runner/host/child.h"
+#include "frontends/cli/agents/projects_hook.h"
 
 /* --- the hook --------------------------------------------------------------------------------- */
 
-static struct client_file hook_in(struct cli *c, const char *root)
-{
-    const char *entries =
-        "{\"hooks\":{" CLIENT_ON("SessionStart", CLIENT_HOOK(PROJECTS_HOOK, 10, "")) "}}";
-    return (struct client_file){
-        .path = cli_format(c, "%s/settings.json", root),
-        .text = hook_guard_text(&(struct client_place){.texts = &c->texts}, entries)};
-}
-
-static enum client_entries hook_state(struct cli *c, const char *root)
-{
-    struct client_file hook = hook_in(c, root);
-    return client_entries_check(c, hook.path, hook.text);
-}
-
 static int change_hook(struct cli *c, const char *root, bool add)
 {
-    struct client_file hook = hook_in(c, root);
+    struct client_file hook = projects_hook_file(c, root);
     if (client_entries_merge(c, hook.path, hook.text, add))
         return 0;
     return cli_error(c, STRATA_IO,
@@ -48,7 +32,7 @@ static int change_hook(struct cli *c, const char *root, bool add)
 
 bool share_has_hook(struct share *sh)
 {
-    return !sh->has_clients || hook_state(sh->c, sh->root) == CLIENT_ENTRIES_PRESENT;
+    return !sh->has_clients || projects_hook_state(sh->c, sh->root) == CLIENT_ENTRIES_PRESENT;
 }
 
 const char *share_describe_hook(struct share *sh)
@@ -147,11 +131,11 @@ bool share_gains_link(struct share *sh, const char *name)
 int share_clients_look(struct share *sh)
 {
     struct cli *c = sh->c;
-    if (hook_state(c, sh->root) == CLIENT_ENTRIES_UNFIT)
+    if (projects_hook_state(c, sh->root) == CLIENT_ENTRIES_UNFIT)
         return cli_error(
             c, STRATA_INVALID, "nothing was changed; fix that file, and run this again",
             "cannot add a hook to %s, which must be valid settings in JSON without comments",
-            hook_in(c, sh->root).path);
+            projects_hook_file(c, sh->root).path);
 
     json_auto_t *new_links = plan_homes(sh);
     const char *blocked = find_blocked_link(c, sh->root, new_links);
@@ -202,6 +186,7 @@ int share_add_links(struct share *sh)
     size_t count = list_new_homes(sh, homes);
     if (st_home_repository_settle(sh->root))
         cli_note(sh->c, ST_HOME_GUARD_NOTICE, sh->root);
+    st_shared_folder_register(sh->root);
     if (st_followed_links_begin(sh->root, homes, count, &fault) != ST_OK)
         return cli_error(sh->c, fault.code, NULL, "%s", fault.message);
 
@@ -238,43 +223,13 @@ static void count_unlinked(void *arg, const struct project *p)
         !st_memory_folder_is_ignored(unlinked->s, p->memory, p->name);
 }
 
-/* The command that repairs the setup of this profile. */
-static const char *repair_command(struct cli *c, const char *root)
-{
-    const char *usual = cli_clients_root(c);
-    if (usual != NULL && st_is_same_file(usual, root))
-        return "strata share --clients";
-    return cli_format(c, "CLAUDE_CONFIG_DIR=%s strata share --clients",
-                      cli_shell_line(c, (const char *[]){root, NULL}));
-}
-
-const char *share_clients_trouble(struct cli *c)
-{
-    char root[STRATA_PATH_SIZE];
-    if (!strata_work_tree(c->dir, root))
-        return NULL;
-    if (st_workspace_has_lost_links(c->s))
-        return cli_format(c,
-                          "this home was restored without its links, so the projects' memory and "
-                          "the other clients' files are not shared; run `%s`",
-                          repair_command(c, root));
-    if (st_root_has_links(root) && hook_state(c, root) != CLIENT_ENTRIES_PRESENT)
-        return cli_format(
-            c,
-            "settings.json lacks the hook that finds later projects, so their memory "
-            "is not shared; run `%s`. If a dotfiles manager writes that file, then add "
-            "the hook there too",
-            repair_command(c, root));
-    return NULL;
-}
-
 void share_clients_check(struct cli *c, void (*visit)(void *arg, const char *what), void *arg)
 {
     char root[STRATA_PATH_SIZE];
     if (!strata_work_tree(c->dir, root) || !st_root_has_links(root))
         return;
 
-    bool has_hook = hook_state(c, root) == CLIENT_ENTRIES_PRESENT;
+    bool has_hook = projects_hook_state(c, root) == CLIENT_ENTRIES_PRESENT;
     if (has_hook && child_check(cli_host(c), "strata") != 0)
         visit(arg, "add `strata` to PATH, or the hook will find no later project");
 
@@ -320,7 +275,7 @@ int share_clients_undo(struct cli *c, json_t *removed)
     if (!strata_work_tree(c->dir, root) || !st_root_has_links(root))
         return 0;
 
-    int status = hook_state(c, root) == CLIENT_ENTRIES_MISSING ? 0 : change_hook(c, root, false);
+    int status = projects_hook_state(c, root) == CLIENT_ENTRIES_MISSING ? 0 : change_hook(c, root, false);
     if (status != 0)
         return status;
 

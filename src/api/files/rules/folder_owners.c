@@ -121,3 +121,23 @@ bool st_folder_has_other_owner(const char *root, const char *target, struct st_p
     *owner = search.owner;
     return strcmp(owner->text, root) != 0;
 }
+
+int st_owned_folders_yield(strata *s)
+{
+    if (!st_files_have_links(s))
+        return STRATA_OK;
+
+    static const char *const links[] = {ST_LINKED "codex", ST_LINKED "agents", NULL};
+    st_shared_folder_register(s->files->root);
+    int code = STRATA_OK;
+    for (const char *const *link = links; code == STRATA_OK && *link != NULL; link++) {
+        const char *target = st_followed_target(s, *link);
+        struct st_pathname owner;
+        if (target == NULL || !st_folder_has_other_owner(s->files->root, target, &owner))
+            continue;
+
+        st_lib_notice(s, ST_OTHER_OWNER "; nothing is deleted", target, owner.text);
+        code = st_followed_link_remove(s, *link);
+    }
+    return code;
+}
