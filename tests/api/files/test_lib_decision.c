@@ -102,6 +102,7 @@ static void test_crashes(void **state)
     static const struct decision_row rows[] = {
         {{SHOWN("a\n"), SAVED(""), .precedes_boot = true},              CRASH},
         {{SHOWN("a\n"), SAVED("a\n" ZEROS), .precedes_boot = true},     CRASH},
+        {{.scope = ST_SCOPE_DIRECTORY, .past = ST_PAST_UNLISTED, .now.edits = 5, SAVED("a\n" ZEROS), .precedes_boot = true}, CRASH},
         {{SHOWN("a\n"), SAVED("")},                                     FROM_SHOWN},
         {{EDITED, .precedes_boot = true},                               FROM_SHOWN},
         {{SHOWN("a\n" ZEROS), SAVED("b\n" ZEROS), .precedes_boot = true}, FROM_SHOWN},

@@ -394,8 +394,12 @@ static bool is_later_text(const struct st_update_facts *update, const struct st_
 static bool may_be_torn(const struct st_file_facts *f)
 {
     bool is_shared = f->shared == ST_SHARED_PRESENT && f->hold == ST_PROBLEM_NONE;
-    if (!f->precedes_boot || !is_shared || f->shown_text.n == 0)
+    if (!f->precedes_boot || !is_shared)
         return false;
+
+    /* The power may also have failed before the list had the file, so zeros need no shown text. */
+    if (f->shown_text.n == 0)
+        return !st_stored_has_pointer(f->text) && st_stored_zero_count(f->text) > 0;
     return f->text.n == 0 || st_stored_zero_count(f->text) > st_stored_zero_count(f->shown_text);
 }
 

@@ -184,8 +184,19 @@ int st_document_take(strata *s, struct st_file_entry *e)
     return code;
 }
 
+static bool has_zeros(struct st_str bytes)
+{
+    return bytes.n > 0 && memchr(bytes.p, '\0', bytes.n) != NULL;
+}
+
 int st_document_absorb(strata *s, struct st_file_entry *e, struct st_str unseen, struct st_str now)
 {
+    /* Nobody has flushed the replaced file, so a power cut may have torn it. */
+    bool may_be_torn = unseen.n == 0 || has_zeros(unseen);
+    if (may_be_torn && now.n > 0 && !has_zeros(now))
+        return st_document_put_aside(
+            s, e, unseen, "a replaced text was empty or had zeros, as a crash can leave it");
+
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
     st_buf_add_str(&t.file, now);
     int code = st_files_path(s, e->path, t.path);

@@ -4,6 +4,8 @@
 #include "api/internal/front_files.h"
 #include "api/internal/front_sharing.h"
 
+#include <inttypes.h>
+
 static void receive(const char *to, const char *from)
 {
     files_update_by(from);
@@ -66,12 +68,40 @@ static void test_zeros_do_not_spread(void **state)
     world_run("grep -rq three box/.strata/views/aside");
 }
 
+static void test_zeros_in_a_file_that_the_list_lacks(void **state)
+{
+    (void)state;
+    share_note();
+    world_run("cp box/.strata/views/tracked list && echo new >box/N.md");
+    files_update_by("box");
+    world_run("cp list box/.strata/views/tracked && head -c 9 /dev/zero >>box/N.md");
+    world_boots_now();
+    receive("pi", "box");
+    file_must_have(world_path("box/N.md"), "new\n");
+    file_must_have(world_path("pi/N.md"), "new\n");
+}
+
+/* The files are as a process leaves them that dies right after it has swapped the two texts. */
+static void test_zeros_in_a_replaced_text(void **state)
+{
+    (void)state;
+    share_note();
+    char journal[128];
+    snprintf(journal, sizeof journal, "M.md\t1\t%016" PRIx64 "\t%016" PRIx64 "\n",
+             st_checksum("one\ntwo\n", 8), st_checksum("one\n", 4));
+    file_put_text(world_path("box/.strata/views/writing"), journal);
+    world_run("cd box && echo one >.M.md.strata-new && head -c 9 /dev/zero >>.M.md.strata-new");
+    must_have_text_and_ask();
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
     const struct CMUnitTest tests[] = {
         TEST(test_emptied_file_gets_its_text_back),
         TEST(test_zeros_do_not_spread),
+        TEST(test_zeros_in_a_file_that_the_list_lacks),
+        TEST(test_zeros_in_a_replaced_text),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
