@@ -3,6 +3,7 @@
 
 #include "api/internal/front_files.h"
 #include "api/internal/front_sharing.h"
+#include "base/os/file_io.h"
 
 #include <inttypes.h>
 
