@@ -13,10 +13,14 @@
 
 /* `root` is a real path. A failure is ignored, because a sandbox may hide that place. */
 void st_shared_folder_register(const char *root);
+/* When it was registered. UINT64_MAX: never. */
+uint64_t st_shared_folder_since_ms(const char *root);
 /* Visits those that are still shared. */
 void st_shared_folders_each(void (*visit)(void *arg, const char *root), void *arg);
 /* Whether another workspace than that of `root` owns the folder with the real path `target`. */
 bool st_folder_has_other_owner(const char *root, const char *target, struct st_pathname *owner);
+/* Finds a workspace that has the link in which this path below linked/ lies. */
+bool st_linked_path_has_owner(const char *path, struct st_pathname *owner);
 /* Under the lock: removes the links to clients' folders that have another owner. The caller then drops the entries
  * behind them, so no file counts as deleted. */
 int st_owned_folders_yield(strata *s);

@@ -73,6 +73,8 @@ int st_track_whole(strata *s, const char *given);
 bool st_given_path_is_inside(strata *s, const char *given, const char *given_directory);
 /* Takes the files, on disk and in the records, that were skipped for a cause that is gone. */
 int st_track_look_again(strata *s);
+/* The same after new links. Their files were there before, so they join as in a first `track`. */
+int st_track_adopt_linked(strata *s);
 /* Records a file that is on hold for a secret. The caller has made sure that an operator asks. */
 int st_secret_allow(strata *s, const char *given);
 

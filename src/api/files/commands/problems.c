@@ -157,11 +157,26 @@ static void pass_if_guessed(void *arg, const struct st_remark *remark)
         filter->visit(filter->arg, remark);
 }
 
+/* The user believes that such a folder is still shared. */
+static bool has_replaced_shared_folder(strata *s, const char *link)
+{
+    struct st_pathname folder = st_path_in(link, "%s", "");
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        bool is_in_step =
+            e->kind == ST_ENTRY_FILE && e->content != 0 && e->problem == ST_PROBLEM_NONE;
+        if (is_in_step && st_path_is_within(e->path, folder.text))
+            return true;
+    }
+    return false;
+}
+
 bool st_remark_is_expected(strata *s, const struct st_remark *remark)
 {
     bool stays = remark->kind == ST_REMARK_SKIPPED || remark->kind == ST_REMARK_ELSEWHERE;
-    bool is_promised = strcmp(remark->detail, ST_SKIP_LINK) == 0 ||
-                       strstr(remark->detail, ST_OF_THIS_MACHINE) != NULL;
+    bool is_own_link =
+        strcmp(remark->detail, ST_SKIP_LINK) == 0 && !has_replaced_shared_folder(s, remark->path);
+    bool is_promised = is_own_link || strstr(remark->detail, ST_OF_THIS_MACHINE) != NULL;
     return stays && is_promised && st_files_have_links(s);
 }
 

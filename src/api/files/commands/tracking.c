@@ -577,17 +577,29 @@ int st_track_whole(strata *s, const char *given)
     return code == STRATA_OK ? st_files_end(s, track_checked(s, given, true)) : code;
 }
 
-int st_track_look_again(strata *s)
+static int look_again(strata *s, bool is_adopting)
 {
-    ST_ENTER(s);
     int code = st_files_begin(s);
     if (code != STRATA_OK)
         return code;
 
+    s->files->is_adopting = is_adopting;
     st_folders_look_again(s, "./");
     st_unreceived_look_again(s); /* a new link may let files arrive */
     st_files_update_locked(s, 0);
     return st_files_end(s, STRATA_OK);
+}
+
+int st_track_look_again(strata *s)
+{
+    ST_ENTER(s);
+    return look_again(s, false);
+}
+
+int st_track_adopt_linked(strata *s)
+{
+    ST_ENTER(s);
+    return look_again(s, true);
 }
 
 static int answer_directory(strata *s, const char *given, enum st_file_problem only, bool take)

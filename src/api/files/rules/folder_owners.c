@@ -19,16 +19,31 @@ static bool find_register(struct st_pathname *out)
     return true;
 }
 
-void st_shared_folder_register(const char *root)
+static bool find_entry(const char *root, struct st_pathname *out)
 {
     struct st_pathname folder;
     if (!find_register(&folder))
-        return;
+        return false;
 
-    struct st_pathname link =
-        st_path_in(folder.text, "%016" PRIx64, st_checksum(root, strlen(root)));
-    if (!st_is_link(link.text) && st_directory_make_above(link.text, 0700))
+    *out = st_path_in(folder.text, "%016" PRIx64, st_checksum(root, strlen(root)));
+    return true;
+}
+
+void st_shared_folder_register(const char *root)
+{
+    struct st_pathname link;
+    if (find_entry(root, &link) && !st_is_link(link.text) &&
+        st_directory_make_above(link.text, 0700))
         (void)st_link_make(link.text, root);
+}
+
+uint64_t st_shared_folder_since_ms(const char *root)
+{
+    struct st_pathname link;
+    struct st_file_stamp stamp;
+    bool is_registered =
+        find_entry(root, &link) && st_file_stamp_at(AT_FDCWD, link.text, &stamp) == ST_TYPE_LINK;
+    return is_registered ? (uint64_t)stamp.mtime_ns / ST_NS_PER_MS : UINT64_MAX;
 }
 
 struct register_walk {
@@ -120,6 +135,26 @@ bool st_folder_has_other_owner(const char *root, const char *target, struct st_p
     st_shared_folders_each(note_if_older, &search);
     *owner = search.owner;
     return strcmp(owner->text, root) != 0;
+}
+
+struct linker_search {
+    struct st_str name;
+    struct st_pathname *root;
+};
+
+static void note_if_linked(void *arg, const char *root)
+{
+    struct linker_search *search = arg;
+    if (st_is_link(st_path_in(root, "%.*s", (int)search->name.n, search->name.p).text))
+        *search->root = st_path_in("", "%s", root + 1);
+}
+
+bool st_linked_path_has_owner(const char *path, struct st_pathname *owner)
+{
+    struct linker_search search = {st_link_name_within(path), owner};
+    owner->text[0] = '\0';
+    st_shared_folders_each(note_if_linked, &search);
+    return owner->text[0] != '\0';
 }
 
 int st_owned_folders_yield(strata *s)

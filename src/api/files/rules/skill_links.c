@@ -190,6 +190,11 @@ static bool has_home(strata *s, const char *folder)
 
 int st_skill_links_update(strata *s)
 {
+    /* A backup has this file, but not the list of links. So it tells a restored home that it had links. */
+    struct st_pathname base = st_path_in(s->files->home, ST_SKILL_LINKS_BASE "claude");
+    if (st_files_have_links(s) && s->files->preview == NULL && !st_exists(base.text))
+        st_file_create(base.text);
+
     int code = STRATA_OK;
     for (const struct skills_folder *folder = folders; code == STRATA_OK && folder < FOLDERS_END;
          folder++)

@@ -8,6 +8,7 @@
 #include "api/files/rules/home_leaks.h"
 #include "api/files/versions/known_lines.h"
 #include "api/files/versions/presence.h"
+#include "api/internal/folder_owners.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -156,6 +157,31 @@ static bool exists_elsewhere(struct st_tracked *t)
     return t->merge.lacks_saves && (is_deleted_only_here || t->now.latest.time_ms > p->deleted_ms);
 }
 
+/* A workspace that has let go of a folder keeps its old records. So only a later edit shows that another machine
+ * still shares the folder through this workspace, and only if the owner has not brought the same text. */
+static struct st_unreceived_file explain_foreign(struct st_tracked *t, const char *path,
+                                                 struct st_buf *words)
+{
+    struct st_pathname owner;
+    bool is_later = t->now.latest.time_ms > st_shared_folder_since_ms(t->s->files->root);
+    if (!is_later || !st_linked_path_has_owner(path, &owner))
+        return hindered_by(NULL);
+
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    struct st_shared_past past = {0};
+    struct st_fault ignored;
+    if (st_file_get(st_path_in(owner.text, "%s", path).text, ST_FILE_SIZE_MAX, &text, NULL,
+                    &ignored) == ST_OK)
+        (void)st_shared_past_read(t->s, path, st_buf_str(&text), &past);
+    if (past.has_text)
+        return hindered_by(NULL);
+
+    st_buf_printf(words,
+                  "here its folder belongs to %s; let the same profile own it on each machine",
+                  owner.text);
+    return hindered_by(st_buf_text(words));
+}
+
 /* The reason may point into `words`. */
 static struct st_unreceived_file explain(strata *s, const struct st_path_candidate *c,
                                          struct st_buf *words)
@@ -166,6 +192,8 @@ static struct st_unreceived_file explain(strata *s, const struct st_path_candida
     if ((is_listed && !may_lack_text(e)) || !exists_elsewhere(&t) || t.presence.is_view)
         return hindered_by(NULL);
 
+    if (st_path_lacks_link(s, c->path))
+        return explain_foreign(&t, c->path, words);
     if (is_listed)
         return explain_entry(&t, e);
     if (e != NULL) {
@@ -193,7 +221,7 @@ static bool is_wanted(strata *s, const struct st_path_candidate *c)
     bool is_declined = c->skipped != NULL &&
                        (strcmp(c->skipped, ST_SKIP_ERASED) == 0 || st_path_is_excepted(s, c->path));
 
-    is_declined |= st_path_is_of_local_project(s, c->path) || st_path_lacks_link(s, c->path);
+    is_declined |= st_path_is_of_local_project(s, c->path);
 
     /* Sessions and downloads are to be erased, not received, and `status` says so. */
     enum st_home_part part = st_named_home_part(s, c->path);

@@ -9,11 +9,6 @@
 #define ROUND_WAIT_MS 5000
 #define ROUND_POLL_MS 50
 
-#define START_IT                                                                                   \
-    "nothing syncs in the background: the service is not running, so edits are sent only when "    \
-    "you run a command. Start it with `strata sync --unit`, or keep this "                         \
-    "running: " SYNC_WATCH_LOOP("strata sync --watch auto")
-
 static bool has_unit(struct cli *c)
 {
     return st_exists(service_unit_path(UNIT_SYNC, strata_state_dir(c->s)).text);
@@ -24,10 +19,31 @@ static bool unit_has_process(struct cli *c)
     return service_unit_has_process(UNIT_SYNC, strata_state_dir(c->s));
 }
 
+/* `sync --unit` replaces the unit's settings with its own. So the remedy repeats them. */
+static const char *unit_command(struct cli *c)
+{
+    struct sync_unit_settings unit =
+        sync_unit_read(c, service_unit_path(UNIT_SYNC, strata_state_dir(c->s)).text);
+    const char *words[9] = {"strata", "sync"};
+    size_t count = 2;
+    if (unit.remote != NULL)
+        words[count++] = unit.remote;
+    words[count++] = "--unit";
+    if (unit.interval != NULL && strcmp(unit.interval, SYNC_WATCH_AUTO) != 0) {
+        words[count++] = "--watch";
+        words[count++] = unit.interval;
+    }
+    if (unit.wait != NULL) {
+        words[count++] = "--wait";
+        words[count++] = unit.wait;
+    }
+    return cli_shell_line(c, words);
+}
+
 static const char *renewal_advice(struct cli *c)
 {
     if (unit_has_process(c) || sync_unit_is_running(c))
-        return "renew it with `strata sync --unit`";
+        return cli_format(c, "renew it with `%s`", unit_command(c));
     return "stop `strata sync --watch`, and start it again with this program";
 }
 
@@ -35,11 +51,21 @@ static const char *renewal_advice(struct cli *c)
 static void check_without_lock(struct cli *c, service_warn *warn, void *arg)
 {
     if (!sync_unit_is_running(c))
-        warn(arg, "not_syncing", START_IT);
+        warn(arg, "not_syncing",
+             cli_format(
+                 c,
+                 "nothing syncs in the background: the service is not running, so edits are sent "
+                 "only when "
+                 "you run a command. Start it with `%s`, or keep this running: " SYNC_WATCH_LOOP(
+                     "strata sync --watch auto"),
+                 unit_command(c)));
     else if (unit_has_process(c) && !running_service_report(c).is_running)
         warn(arg, "not_syncing",
-             "nothing syncs in the background: the service still runs on an earlier state of this "
-             "folder, or is very old; renew it with `strata sync --unit`");
+             cli_format(c,
+                        "nothing syncs in the background: the service still runs on an earlier "
+                        "state of this "
+                        "folder, or is very old; renew it with `%s`",
+                        unit_command(c)));
 }
 
 void service_check(struct cli *c, bool is_expected, service_warn *warn, void *arg)
@@ -54,9 +80,9 @@ void service_check(struct cli *c, bool is_expected, service_warn *warn, void *ar
         warn(arg, "service_fails",
              cli_format(c,
                         "the service cannot sync, and keeps trying: %s. If `strata sync` works "
-                        "here, the service may lack a login or setting of this session; `strata "
-                        "sync --unit` tests that, and renews it",
-                        service.error));
+                        "here, the service may lack a login or setting of this session; `%s` "
+                        "tests that, and renews it",
+                        service.error, unit_command(c)));
     if (service.is_running && service_unit_stops_at_logout(UNIT_SYNC, strata_state_dir(c->s)))
         warn(arg, "stops_at_logout",
              "the service stops when you log out; to keep it running, run: " UNIT_LINGER_COMMAND);

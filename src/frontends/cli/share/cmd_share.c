@@ -499,7 +499,7 @@ static int carry_out(struct share *sh)
     int status = share_begin(sh);
     bool has_synced = false;
     if (status == 0)
-        share_look_again(sh);
+        share_look_again(sh, st_track_look_again);
 
     for (const struct share_step *step = share_steps; step->name != NULL; step++) {
         if (status != 0 || sh->has_lost_race)

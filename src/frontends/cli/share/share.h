@@ -222,7 +222,7 @@ bool share_is_connected(struct share *sh);
 /* Before the steps: opens the workspace to write, if there is one, and brings its records up to date. */
 int share_begin(struct share *sh);
 /* If the folder is tracked, takes the files that were skipped for a cause that is gone. */
-void share_look_again(struct share *sh);
+void share_look_again(struct share *sh, int (*look)(strata *s));
 /* Sends and receives. */
 int share_sync(struct share *sh);
 /* Renews a service that was there before this run, if it is out of date. That is no step of the JSON. */

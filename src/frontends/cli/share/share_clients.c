@@ -14,8 +14,8 @@
 #include "base/os/file_replace.h"
 #include "frontends/cli/agents/client_setup.h"
 #include "frontends/cli/agents/projects.h"
-#include "runner/host/child.h"
 #include "frontends/cli/agents/projects_hook.h"
+#include "runner/host/child.h"
 
 /* --- the hook --------------------------------------------------------------------------------- */
 
@@ -79,6 +79,23 @@ static const char *find_blocked_link(struct cli *c, const char *root, json_t *li
     return NULL;
 }
 
+/* The user would believe that the files stay. An older release needed the option in each profile, so it is no error. */
+static void warn_of_foreign_exceptions(struct share *sh, const char *target, const char *owner)
+{
+    struct cli *c = sh->c;
+    for (size_t i = 0; i < c->repeat_count; i++) {
+        const char *path = share_real_path(c, c->repeated[i]);
+        if (c->repeated_options[i] != &opt_except ||
+            !st_path_is_within(path, st_path_in(target, "%s", "").text))
+            continue;
+
+        const char *const command[] = {"strata", "-C", owner, "share", "--except", path, NULL};
+        cli_warn(c,
+                 "--except %s has no effect in this profile; to keep it on this machine, run: %s",
+                 share_with_tilde(c, path), cli_shell_line(c, command));
+    }
+}
+
 /* Fills in sh->links, and returns those that are new. With another target, the files would count as replaced. So a
  * listed link keeps its own. */
 static json_t *plan_homes(struct share *sh)
@@ -94,6 +111,7 @@ static json_t *plan_homes(struct share *sh)
         if (st_folder_has_other_owner(sh->root, target, &owner)) {
             cli_note(sh->c, ST_OTHER_OWNER, share_with_tilde(sh->c, target),
                      share_with_tilde(sh->c, owner.text));
+            warn_of_foreign_exceptions(sh, target, owner.text);
             (void)json_object_del(sh->links, home->name);
         } else if (listed == NULL) {
             note_link(sh->links, home);
@@ -200,7 +218,7 @@ int share_add_links(struct share *sh)
     if (!st_git_do(&git, "reset", "--quiet", "--", SHARE_PROJECTS))
         cli_warn(sh->c, "Git's index may still have memory; run `git reset projects` in %s",
                  sh->root);
-    share_look_again(sh);
+    share_look_again(sh, st_track_adopt_linked);
     return 0;
 }
 
@@ -275,7 +293,8 @@ int share_clients_undo(struct cli *c, json_t *removed)
     if (!strata_work_tree(c->dir, root) || !st_root_has_links(root))
         return 0;
 
-    int status = projects_hook_state(c, root) == CLIENT_ENTRIES_MISSING ? 0 : change_hook(c, root, false);
+    int status =
+        projects_hook_state(c, root) == CLIENT_ENTRIES_MISSING ? 0 : change_hook(c, root, false);
     if (status != 0)
         return status;
 

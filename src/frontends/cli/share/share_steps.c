@@ -415,10 +415,10 @@ static int adopt_queues(struct share *sh)
     return status;
 }
 
-void share_look_again(struct share *sh)
+void share_look_again(struct share *sh, int (*look)(strata *s))
 {
     bool is_tracked = sh->s != NULL && st_path_is_in_whole_directory(sh->s, "./");
-    if (is_tracked && st_track_look_again(sh->s) != STRATA_OK)
+    if (is_tracked && look(sh->s) != STRATA_OK)
         cli_warn(sh->c, "cannot look for skipped files: %s", strata_last_error(sh->s)->message);
 }
 

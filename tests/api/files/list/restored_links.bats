@@ -81,3 +81,25 @@ finish_restore() {
     rm a/.claude-work/settings.json
     has "$(at a strata -C a/.claude-work status)" "CLAUDE_CONFIG_DIR=$TOP/a/.claude-work strata share --clients"
 }
+
+@test "after a restore, a file that differs becomes an item, and is not mixed with the shared text" {
+    share_and_back_up
+    restore_home a
+    put a/.codex/AGENTS.md 'A template of the new machine.'
+    share_clients a
+    sync_homes a b a
+    same "$(cat b/.codex/AGENTS.md)" $'Run the tests first.\nThen lint.'
+    has "$(in_claude a pending)" 'A template of the new machine.'
+}
+
+@test "a restored profile that owns no other client's folder gets its memory back" {
+    share_second_profile a
+    known_project a shop $SHOP
+    remember a shop MEMORY.md '- Use the blue database.'
+    share_clients a
+    in_claude a backup "$TOP/backup.tar.gz"
+    restore_home a
+    known_project a shop $SHOP
+    share_clients a
+    same "$(cat "$(memory_of a shop)/MEMORY.md")" '- Use the blue database.'
+}

@@ -90,3 +90,21 @@ work_has() { # work_has TEXT
     at a try 1 -C b status
     hasnt "$stderr" a/notes
 }
+
+@test "an edit from a machine where another profile owns the folder is an item" {
+    put a/$SKILL 'Tag the release.'
+    share_clients a
+    share_second_profile a
+    share_second_profile b
+    put b/$SKILL 'From the office.'
+    at b strata -C b/.claude-work sync
+    at a strata -C a/.claude-work sync
+    has "$(at a strata -C a/.claude-work pending)" "here its folder belongs to $TOP/a/.claude;"
+    same "$(cat a/$SKILL)" 'Tag the release.'
+}
+
+@test "an exception in a folder of the other profile names the command that keeps it here" {
+    share_clients a
+    share_second_profile a --except "$TOP/a/.agents/skills/corp"
+    has "$output" "run: strata -C $TOP/a/.claude share --except $TOP/a/.agents/skills/corp"
+}

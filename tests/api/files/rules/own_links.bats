@@ -55,3 +55,13 @@ load ../../../support/client_homes
     has "$(warnings_of a)" film.mp4
     has "$(in_claude a doctor)" film.mp4
 }
+
+@test "status warns if a link has replaced a shared folder" {
+    write_skill a/.claude/skills/pdf 1
+    share_clients a
+    mkdir a/dotfiles
+    mv a/.claude/skills a/dotfiles/
+    ln -s ../dotfiles/skills a/.claude/skills
+    sync_homes a
+    has "$(warnings_of a)" 'symbolic link'
+}
