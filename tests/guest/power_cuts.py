@@ -1,0 +1,240 @@
+#!/usr/bin/env -S python3 -B
+"""Cuts the guest's power again and again, while ann and bob edit a shared folder and their services sync it.
+
+A text is one line. It has *arrived* once the host has seen it in the folder of the user who has not written it.
+No edit removes a line, so after each cut:
+
+  - a new note of each user reaches the other one, without any command of Strata;
+  - both folders have every text that has ever arrived, and no shared note has zeros;
+  - both folders have the same notes.
+
+The writers never flush, and only the host keeps the evidence. A cut loses the guest's page cache. It does not
+lose or reorder the writes that a disk has accepted.
+"""
+import argparse
+import itertools
+import random
+import re
+import shlex
+import sys
+import threading
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from guest import OLD_VERSION, PATIENCE_S, POLL_S, Guest, PowerIsOff, User, comes_true, two_users
+
+FOLDER = "notes"
+COMMON_NOTE = "MEMORY.md"  # both users append to it; every other note has one author
+ZERO = "@"  # stands for a zero byte
+NEW_NOTE = 'echo "$line" >"$note"'
+APPEND = 'echo "$line" >>"$note"'
+EDITS = [
+    APPEND,
+    'old=$(cat "$note"); printf "%s\\n" "$line" "$old" >"$note"',  # truncates the file, and writes it again
+    'old=$(cat "$note"); printf "%s\\n" "$line" "$old" 1<>"$note"',  # writes over the old bytes
+    '{ cat "$note"; echo "$line"; } >.draft; mv .draft "$note"',  # saves by rename
+]
+RECENT_NOTES = 8  # a user edits only its latest notes, so the edits of several boots meet
+
+Notes = dict[str, str]  # the content, by the file's name
+
+
+@dataclass(frozen=True)
+class Text:
+    author: str
+    note: str
+    line: str
+
+    def is_in(self, notes: Notes) -> bool:
+        return self.line in notes.get(self.note, "")
+
+
+@dataclass
+class Counts:
+    cuts: int = 0
+    written: int = 0
+    arrived: set[Text] = field(default_factory=set)
+    lost: set[Text] = field(default_factory=set)
+    zeroed: set[str] = field(default_factory=set)
+    differing: set[str] = field(default_factory=set)
+    failures_to_resume: int = 0
+
+    def has_faults(self) -> bool:
+        return bool(self.lost or self.zeroed or self.differing or self.failures_to_resume)
+
+    def __str__(self) -> str:
+        return (f"cuts: {self.cuts}, texts written: {self.written}, arrived: {len(self.arrived)}, lost: {len(self.lost)}, "
+                f"notes with zeros: {len(self.zeroed)}, notes that differ: {len(self.differing)}, "
+                f"failures to resume: {self.failures_to_resume}")
+
+
+class SharedFolder:
+    """One workspace, from `share` on."""
+
+    def __init__(self, guest: Guest, counts: Counts, chance: random.Random) -> None:
+        self.guest, self.counts, self.chance = guest, counts, chance
+        self.users = two_users(guest)
+        self.texts: list[Text] = []
+        self.folders: dict[str, Notes] = {}  # by user, as of the last look
+
+    def write(self, user: User, edits: list[tuple[str, str]]) -> list[Text]:
+        """Each edit is a note and a command."""
+        script, texts = [f"cd {FOLDER}"], []
+        for note, command in edits:
+            self.counts.written += 1
+            texts.append(Text(user.name, note, f"- {user.name} wrote text {self.counts.written}."))
+            script.append(f"note={note} line={shlex.quote(texts[-1].line)}; {command}")
+        self.texts += texts
+        user.run_unseen("\n".join(script))
+        return texts
+
+    def new_note(self, user: User) -> tuple[str, str]:
+        return f"{user.name}-{self.counts.written + 1}.md", NEW_NOTE
+
+    def some_edits(self, user: User) -> list[tuple[str, str]]:
+        written = dict.fromkeys(text.note for text in self.texts if text.author == user.name and text.note != COMMON_NOTE)
+        recent = [note for note in written if note in self.folders[user.name]][-RECENT_NOTES:]
+        self.chance.shuffle(recent)
+        edits = [self.new_note(user), (COMMON_NOTE, APPEND), *zip(recent, EDITS)]
+        return self.chance.sample(edits, min(len(edits), 4))
+
+    def look(self) -> None:
+        """Reads both folders, which flushes nothing, and notes what has arrived."""
+        listing = self.guest.run(f"cd /home; tail -v -n +1 */{FOLDER}/*.md 2>/dev/null | tr '\\0' {ZERO}")
+        self.folders = {user.name: {} for user in self.users}
+        for name, note, content in re.findall(rf"^==> (\w+)/{FOLDER}/(\S+) <==$(.*?)(?=^==> |\Z)", listing, re.M | re.S):
+            self.folders[name][note] = content.strip("\n")
+
+        for name, notes in self.folders.items():
+            self.counts.arrived.update(text for text in self.texts if text.author != name and text.is_in(notes))
+
+    def new_notes_travel_both_ways(self) -> bool:
+        texts = [text for user in self.users for text in self.write(user, [self.new_note(user)])]
+
+        def have_arrived() -> bool:
+            self.look()
+            return self.counts.arrived.issuperset(texts)
+
+        return comes_true(have_arrived)
+
+    def edit_until_the_power_fails(self) -> None:
+        """Most cuts come just after a text has arrived. The others come at any point of the first edits and syncs."""
+        waits_for_arrival = self.chance.random() < 0.75
+        cut = threading.Timer(self.chance.uniform(0, 3 if waits_for_arrival else 8), self.guest.cut_power)
+        deadline = time.monotonic() + PATIENCE_S
+        turns = itertools.cycle(self.chance.sample(self.users, 2))
+        texts: list[Text] = []
+        try:
+            while True:
+                is_due = not waits_for_arrival or not self.counts.arrived.isdisjoint(texts) or time.monotonic() > deadline
+                if is_due and cut.ident is None:
+                    cut.start()
+                user = next(turns)
+                texts += self.write(user, self.some_edits(user))
+                time.sleep(self.chance.uniform(0, 2 * POLL_S))
+                self.look()
+        except PowerIsOff:
+            if cut.ident is None:
+                raise
+            cut.join()
+        self.counts.cuts += 1
+
+    def new_faults(self) -> Iterator[tuple[str, Text | str]]:
+        """Each is a kind and its subject. A fault counts only after the cut that has caused it."""
+        arrived = [text for text in self.texts if text in self.counts.arrived]
+        for text in arrived:
+            if text not in self.counts.lost and not all(text.is_in(notes) for notes in self.folders.values()):
+                yield "lost", text
+        for note in sorted({text.note for text in arrived} - self.counts.zeroed):
+            if any(ZERO in notes.get(note, "") for notes in self.folders.values()):
+                yield "has zeros", note
+        for note in sorted({note for notes in self.folders.values() for note in notes} - self.counts.differing):
+            if len({notes.get(note) for notes in self.folders.values()}) > 1:
+                yield "differs", note
+
+    def count_faults(self) -> None:
+        for kind, subject in list(self.new_faults()):
+            if isinstance(subject, Text):
+                self.counts.lost.add(subject)
+            else:
+                (self.counts.zeroed if kind == "has zeros" else self.counts.differing).add(subject)
+            note = subject.note if isinstance(subject, Text) else subject
+            print(f"    {kind}: {subject}")
+            for name, notes in self.folders.items():
+                print(f"        {name} has {notes.get(note)!r:.300}")
+
+    def resumes(self) -> bool:
+        # The first new notes may overtake a repair, but the second ones cannot.
+        if not self.new_notes_travel_both_ways():
+            return False
+        return not any(self.new_faults()) or self.new_notes_travel_both_ways()
+
+    def show_services(self) -> None:
+        for user in self.users:
+            command = f"journalctl --user -b -n 10 -u 'strata-sync-*'; strata -C {FOLDER} status; strata -C {FOLDER} pending"
+            print(f"{user.name}$ {command}\n{user.attempt(command).output}")
+
+
+def set_up(guest: Guest, release: str) -> None:
+    """Ends with a clean shutdown, which puts the package, the keys and the units on disk before the first text is written."""
+    guest.write_disks()
+    guest.boot()
+    guest.install(release)
+    guest.create_repository(FOLDER)
+
+    ann, bob = two_users(guest)
+    ann.run_unseen(f"mkdir {FOLDER} && echo '# Memory' >{FOLDER}/{COMMON_NOTE}")
+    for user in (ann, bob):
+        user.set_up_deploy_key(FOLDER, FOLDER)
+        user.share(FOLDER, FOLDER)
+    guest.shut_down()
+
+
+def cut_repeatedly(folder: SharedFolder, cuts: int) -> None:
+    """Ends early if syncing does not resume. The remaining cuts then need fresh disks."""
+    counts = folder.counts
+    while counts.cuts < cuts:
+        folder.edit_until_the_power_fails()
+        folder.guest.boot()
+        has_resumed = folder.resumes()
+        folder.count_faults()
+        counts.failures_to_resume += not has_resumed
+        print(counts, flush=True)
+        if not has_resumed:
+            folder.show_services()
+            return
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("work", type=Path, help="a directory for the disks and the logs")
+    parser.add_argument("package", type=Path, help="the Debian package of strata")
+    parser.add_argument("old_program", type=Path, help=f"the program of {OLD_VERSION}")
+    parser.add_argument("--old", action="store_true", help=f"test {OLD_VERSION}, for comparison")
+    parser.add_argument("--cuts", type=int, default=20)
+    parser.add_argument("--seed", type=int, default=random.randrange(10**6), help="of the edits and pauses; the timing still varies")
+    args = parser.parse_args()
+    print(f"seed {args.seed}", flush=True)
+
+    counts, chance = Counts(), random.Random(args.seed)
+    with Guest(args.work, args.package, args.old_program) as guest:
+        set_up(guest, "old" if args.old else "new")
+        guest.copy_disks("disk", "fresh")
+        while counts.cuts < args.cuts:
+            guest.copy_disks("fresh", "disk")
+            guest.boot()
+            folder = SharedFolder(guest, counts, chance)
+            if not folder.new_notes_travel_both_ways():
+                folder.show_services()
+                sys.exit("the folder does not sync, even before a cut")
+            cut_repeatedly(folder, args.cuts)
+            guest.cut_power()
+
+    print(f"{'FAILED' if counts.has_faults() else 'passed'}: {counts}")
+    return int(counts.has_faults())
+
+
+if __name__ == "__main__":
+    sys.exit(main())
