@@ -49,6 +49,7 @@ PARTS = {
     "new-gh": ["scripts/with-tools.sh sh -c 'PATH=$STRATA_NEW_GH:$PATH python3 -B tests/runner/merge_queue/forges/test_github.py'"],
     "tidy": [make("test-programs"), make("tidy")],
     "dist": [make("check-dist")],
+    "guest": ['tests/guest/check-guest.sh "$BUILD"'],
     "portable": [make('test-programs BUILD="$BUILD-portable" MESON_ARGS=-Dportable=true'),
                  tests("all", NOT_ON_OTHER_BUILDS, '"$BUILD-portable"')],
     "static": ["scripts/deps.sh dist", f"scripts/with-tools.sh packaging/build.sh linux-x86_64 {STATIC} -Dlab=true",

@@ -8,6 +8,7 @@
 #   scripts/deps.sh docs     MkDocs
 #   scripts/deps.sh style    clang-format, clang-tidy, shellcheck, mypy, pyflakes
 #   scripts/deps.sh dist     what `make dist` needs, except micromamba; check-dist: its tests too
+#   scripts/deps.sh guest    what tests/guest/ needs to build the Debian package, and to boot it in QEMU
 set -eu
 
 build="gcc libc6-dev meson ninja-build pkg-config libsqlite3-dev libjansson-dev libxxhash-dev
@@ -22,6 +23,7 @@ check_long="mandoc valgrind clang libclang-rt-dev lld spin bubblewrap socat ripg
 style="clang-format clang-tidy shellcheck mypy pyflakes3 jq nodejs npm"
 dist="make git tcl jq nodejs npm dpkg-dev xz-utils"
 check_dist="bats curl debootstrap lintian busybox-static qemu-user ruby"
+guest="python3 mmdebstrap e2fsprogs qemu-system-x86"
 
 case ${1:-build} in
 build) wanted=$build ;;
@@ -35,8 +37,9 @@ docs) wanted=mkdocs ;;
 style) wanted=$style ;;
 dist) wanted="$build $dist" ;;
 check-dist) wanted=$check_dist ;;
+guest) wanted="$build $dist $guest" ;;
 *)
-    echo "usage: scripts/deps.sh build|check|check-long|proof|coverage|experiment|bench|docs|style|dist|check-dist" >&2
+    echo "usage: scripts/deps.sh build|check|check-long|proof|coverage|experiment|bench|docs|style|dist|check-dist|guest" >&2
     exit 2
     ;;
 esac
