@@ -54,6 +54,9 @@ int64_t st_clock_start_us(clockid_t clock);
 
 /* Returns when the data survive a power cut; with `all`, also modes and a directory's names. */
 int st_os_flush(int fd, bool all);
+/* The second call flushes all files on the file system of `fd` that have had the first. */
+void st_os_flush_prepare(int fd);
+int st_os_flush_file_system(int fd);
 int st_os_exchange(const char *a, const char *b);
 /* These serve the members of struct st_env with the same names. */
 int st_os_look(const char *path, struct st_file_info *out);
@@ -98,6 +101,7 @@ int st_os_poll(struct pollfd *fds, nfds_t count, int ms, const sigset_t *blocked
 /* Whether `fd` is readable. Waits at most until the clock shows `until_ms`, also across a
  * suspend. It may return early. A thread must always pass the same clock. */
 bool st_os_wait_until(int fd, enum st_clock_kind clock, uint64_t until_ms);
+#define ST_NO_DEADLINE INT64_MAX /* for `until_ms` */
 
 /* In a child: asks for this signal when its parent dies. NULL: the parent has to start a watchdog. */
 extern void (*const st_os_end_with_parent)(int signal_number);
