@@ -31,6 +31,10 @@ case $SSH_ORIGINAL_COMMAND in *" '$1'") exec git-shell -c "$SSH_ORIGINAL_COMMAND
 echo "Repository not found." >&2
 exit 1
 """
+# Git does not flush the rename that moves a ref. This flushes only the host's own file system.
+POST_RECEIVE_HOOK = """#!/bin/sh
+exec sync -f .
+"""
 
 
 class Failure(Exception):
@@ -156,9 +160,10 @@ class Guest:
         self.run(f"DEBIAN_FRONTEND=noninteractive apt-get -qq -y --reinstall install /packages/{self.packages[release].name}")
 
     def create_repository(self, name: str) -> str:
-        """Returns its address."""
+        """With the flushes that the manual advises for a host of your own. Returns its address."""
         self.run(f"printf %s {shlex.quote(DEPLOY_KEY_SHELL)} | install /dev/stdin /usr/local/bin/deploy-key-shell")
-        User(self, "git").run_unseen(f"git init -q --bare {name}.git && git -C {name}.git config core.fsync all")
+        User(self, "git").run_unseen(f"git init -q --bare {name}.git; cd {name}.git; git config core.fsync all; "
+                                     f"printf %s {shlex.quote(POST_RECEIVE_HOOK)} | install /dev/stdin hooks/post-receive")
         return f"git@localhost:{name}.git"
 
     def authorize(self, public_key: str, repository: str | None) -> None:
