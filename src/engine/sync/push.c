@@ -31,7 +31,7 @@ static enum st_code push_failed(struct st_sync *y, const char *ref, const struct
     return st_hint(&y->fault,
                    "%s; the records are only here: before this clone is deleted, sync with another "
                    "remote, or keep the file of `strata backup`",
-                   st_git_refusal_advice(answer, y->remote));
+                   st_git_refusal_advice(answer, y->remote, call->message));
 }
 
 /* `spec` may be NULL if `joint` is not. */
@@ -43,6 +43,7 @@ static enum st_code run_push(struct st_sync *y, const char *spec,
     (void)snprintf(mirror, sizeof mirror, "remote.%s.mirror=false",
                    y->named ? y->remote : "strata");
     st_sync_say(y, y->push_step[0] != '\0' ? y->push_step : "sending");
+    call->remote = &y->config;
     if (joint == NULL) {
         call->args = ST_GIT_ARGS("-c", NO_DELTAS, "-c", mirror, ST_GIT_PUSH, ST_GIT_METERED, "--",
                                  y->address, spec);
