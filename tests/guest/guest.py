@@ -215,7 +215,7 @@ class User:
 
     def use_deploy_key(self, folder: str, repository: str) -> None:
         self.run_and_agree(f"mkdir -p {folder} && cd {folder} && git init -q && "
-                           f'git config core.sshCommand "ssh -i ~/.ssh/strata-{repository} -o IdentitiesOnly=yes" && '
+                           f'git config core.sshCommand "ssh -i ~/.ssh/strata-{repository} -o IdentitiesOnly=yes -o ControlPath=none" && '
                            f"env -u SSH_AUTH_SOCK git ls-remote git@localhost:{repository}.git")
 
     def share(self, folder: str, repository: str) -> str:
