@@ -73,8 +73,8 @@ class Counts:
 class SharedFolder:
     """One workspace, from `share` on."""
 
-    def __init__(self, guest: Guest, counts: Counts, chance: random.Random) -> None:
-        self.guest, self.counts, self.chance = guest, counts, chance
+    def __init__(self, guest: Guest, counts: Counts, chance: random.Random, patience_s: int) -> None:
+        self.guest, self.counts, self.chance, self.patience_s = guest, counts, chance, patience_s
         self.users = two_users(guest)
         self.texts: list[Text] = []
         self.folders: dict[str, Notes] = {}  # by user, as of the last look
@@ -117,13 +117,13 @@ class SharedFolder:
             self.look()
             return self.counts.arrived.issuperset(texts)
 
-        return comes_true(have_arrived)
+        return comes_true(have_arrived, self.patience_s)
 
     def edit_until_the_power_fails(self) -> None:
         """Most cuts come just after a text has arrived. The others come at any point of the first edits and syncs."""
         waits_for_arrival = self.chance.random() < 0.75
         cut = threading.Timer(self.chance.uniform(0, 3 if waits_for_arrival else 8), self.guest.cut_power)
-        deadline = time.monotonic() + PATIENCE_S
+        deadline = time.monotonic() + self.patience_s
         turns = itertools.cycle(self.chance.sample(self.users, 2))
         texts: list[Text] = []
         try:
@@ -214,6 +214,7 @@ def main() -> int:
     parser.add_argument("old_program", type=Path, help=f"the program of {OLD_VERSION}")
     parser.add_argument("--old", action="store_true", help=f"test {OLD_VERSION}, for comparison")
     parser.add_argument("--cuts", type=int, default=20)
+    parser.add_argument("--patience", type=int, default=PATIENCE_S, help="the seconds within which syncing must resume")
     parser.add_argument("--seed", type=int, default=random.randrange(10**6), help="of the edits and pauses; the timing still varies")
     args = parser.parse_args()
     print(f"seed {args.seed}", flush=True)
@@ -225,7 +226,7 @@ def main() -> int:
         while counts.cuts < args.cuts:
             guest.copy_disks("fresh", "disk")
             guest.boot()
-            folder = SharedFolder(guest, counts, chance)
+            folder = SharedFolder(guest, counts, chance, args.patience)
             if not folder.new_notes_travel_both_ways():
                 folder.show_services()
                 sys.exit("the folder does not sync, even before a cut")
