@@ -5,7 +5,7 @@ A text is one line. It has *arrived* once the host has seen it in the folder of 
 No edit removes a line, so after each cut:
 
   - a new note of each user reaches the other one, without any command of Strata;
-  - both folders have every text that has ever arrived, and no shared note has zeros;
+  - both folders have every text that has ever arrived, and a note that has arrived without zeros has got none;
   - both folders have the same notes.
 
 The writers never flush, and only the host keeps the evidence. A cut loses the guest's page cache. It does not
@@ -78,6 +78,7 @@ class SharedFolder:
         self.users = two_users(guest)
         self.texts: list[Text] = []
         self.folders: dict[str, Notes] = {}  # by user, as of the last look
+        self.first_arrivals: Notes = {}  # a cut can tear a new note before Strata has any text of it
 
     def write(self, user: User, edits: list[tuple[str, str]]) -> list[Text]:
         """Each edit is a note and a command."""
@@ -108,7 +109,10 @@ class SharedFolder:
             self.folders[name][note] = content.strip("\n")
 
         for name, notes in self.folders.items():
-            self.counts.arrived.update(text for text in self.texts if text.author != name and text.is_in(notes))
+            for text in self.texts:
+                if text.author != name and text.is_in(notes):
+                    self.counts.arrived.add(text)
+                    self.first_arrivals.setdefault(text.note, notes[text.note])
 
     def new_notes_travel_both_ways(self) -> bool:
         texts = [text for user in self.users for text in self.write(user, [self.new_note(user)])]
@@ -143,11 +147,11 @@ class SharedFolder:
 
     def new_faults(self) -> Iterator[tuple[str, Text | str]]:
         """Each is a kind and its subject. A fault counts only after the cut that has caused it."""
-        arrived = [text for text in self.texts if text in self.counts.arrived]
-        for text in arrived:
-            if text not in self.counts.lost and not all(text.is_in(notes) for notes in self.folders.values()):
+        kept_so_far = self.counts.arrived - self.counts.lost
+        for text in self.texts:
+            if text in kept_so_far and not all(text.is_in(notes) for notes in self.folders.values()):
                 yield "lost", text
-        for note in sorted({text.note for text in arrived} - self.counts.zeroed):
+        for note in sorted({note for note, first in self.first_arrivals.items() if ZERO not in first} - self.counts.zeroed):
             if any(ZERO in notes.get(note, "") for notes in self.folders.values()):
                 yield "has zeros", note
         for note in sorted({note for notes in self.folders.values() for note in notes} - self.counts.differing):
