@@ -48,7 +48,6 @@ EXCEPTIONS = {
     "frontends/cli/coordination/cmd_once.c": ["exit status %d"],  # stored as `evidence`, which --json has
     "frontends/cli/help_topics.c": ["|exit status|", "|work tree|setup|set-up|"],  # synonyms for `strata help WORD`
     "frontends/cli/man.c": [".Sh EXIT STATUS"],  # the standard heading of a man page
-    "runner/clients/openclaw_plugin.c": ["// The agent reads this as the person's words"],  # a comment in the plugin's code
     "runner/scheduler/worker_verdict.c": ["exit status %d"],  # stored as a task's `reason`, which --json has
     "runner/worktrees/sandbox.h": ["docs/guides/confinement.md"],  # a file's name
 }

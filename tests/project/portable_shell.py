@@ -10,8 +10,8 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 SOURCES = ("src/**/*.[ch]", "src/**/*.sh", "packaging/install.sh", "packaging/npm-l*.sh", "tests/macos/*.sh")
-# These are for shells that the user names, or in other languages.
-NOT_FOR_SH = ("cmd_completion.c", "openclaw_plugin.c", "opencode_plugin.c")
+# These are for shells that the user names.
+NOT_FOR_SH = ("cmd_completion.c",)
 
 START = r"(?:^|[;&|({!]|\b(?:then|do|else|if|while|until|exec|env|xargs)\s)\s*(?:\w+=\S*\s+)*"
 WORDS = r"(?:\s+[^\s;&|]+)*?\s+"

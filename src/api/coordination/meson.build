@@ -27,6 +27,7 @@ library_sources += files(
   'remote_ledger_use.c',
   'reservation_paths.c',
   'reservations.c',
+  'scheduled_turns.c',
   'spending.c',
   'unsent_results.c',
   'unstarted.c',

@@ -553,6 +553,17 @@ int strata_op_report(strata *s, const char *key, uint64_t token, const void *res
     return code;
 }
 
+int st_operation_commit_granted(strata *s, const char *key, uint64_t token, int executor)
+{
+    struct st_ledger_result results[2];
+    struct st_command entry[] = {{.kind = ST_CMD_START, .key = st_str_of(key), .token = token},
+                                 {.kind = ST_CMD_REPORT, .key = st_str_of(key), .token = token}};
+    int code = st_lib_submit(s, entry, 2, results);
+    if (code == STRATA_OK)
+        end_run(s, key, executor);
+    return code;
+}
+
 int strata_op_refuse(strata *s, const char *key, uint64_t token, const char *proof, int executor)
 {
     ST_ENTER(s);

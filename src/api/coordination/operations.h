@@ -17,6 +17,8 @@ enum st_run_state st_operation_run(strata *s, const struct st_operation *o);
 /* Submits a command that takes the executor for dead. If that rests on the loss of its machine, and
  * the machine is back, nothing is recorded. */
 int st_operation_submit_over(strata *s, const struct st_operation *known, struct st_command c);
+/* strata_op_start() and strata_op_report() in one entry, without a result. It closes `executor` on success. */
+int st_operation_commit_granted(strata *s, const char *key, uint64_t token, int executor);
 /* Copies an operation into the arena. `alive`: its executor lives. False: out of memory. */
 bool st_operation_for_caller(strata *s, const struct st_operation *from, bool alive,
                              strata_operation *out);

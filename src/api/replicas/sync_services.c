@@ -67,6 +67,36 @@ int st_replica_announce_service(strata *s, bool has_service)
     return st_replica_announce(s, ST_REPLICA_SERVICE, has_service);
 }
 
+int st_replica_announce_turns(strata *s)
+{
+    return st_replica_announce(s, ST_REPLICA_TAKES_TURNS, true);
+}
+
+static int add_turn_taker(void *ids, const strata_attribute *a)
+{
+    const char *suffix = strchr(a->attribute, '.');
+    if (suffix != NULL && strcmp(suffix, ST_REPLICA_TAKES_TURNS) == 0 && a->shown != NULL)
+        st_buf_add_item(ids, (struct st_str){a->attribute, (size_t)(suffix - a->attribute)});
+    return 0;
+}
+
+bool st_another_replica_takes_turns(strata *s)
+{
+    ST_AUTO(st_buf_release) struct st_buf ids = st_buf_new();
+    const strata_fact_query query = {.size = sizeof query, .entity = ST_REPLICAS_ENTITY};
+    (void)strata_fact_each(s, &query, add_turn_taker, &ids);
+    if (ids.failed || st_lib_begin(s) != STRATA_OK)
+        return false;
+
+    bool is_found = false;
+    for (struct st_str rest = st_buf_str(&ids); !is_found && rest.n > 0;) {
+        const char *id = st_take_until(&rest, '\0').p;
+        is_found = strcmp(id, s->replica_id) != 0 && !st_replica_is_gone(s, strtoull(id, NULL, 16));
+    }
+    st_lib_end(s);
+    return is_found;
+}
+
 static int note_service(void *found, const strata_attribute *a)
 {
     *(bool *)found = strstr(a->attribute, ST_REPLICA_SERVICE) != NULL;

@@ -53,6 +53,7 @@ static const struct st_local_row in_state[] = {
     {"told-*/ alone/ idle/ tool-calls/", ST_OMIT, ST_NO_TEXT,
      "What hooks have told each agent, which hook may wake it, and unfinished calls of once-only tools."},
     {"board/ reads/ addresses/", ST_COPY, ST_NO_TEXT, "Agents' heartbeats; what they have read; those of OpenClaw's Gateway."},
+    {"turns/", ST_COPY, ST_NO_TEXT, "The last run of each scheduled job that OpenClaw's Gateway has begun or skipped."},
     {"plugin/ wired memory-files", ST_COPY, ST_NO_TEXT,
      "The plugin and the changes of `init --agents`; what `mcp --memory` has imported."},
     {"output/", ST_COPY, ST_SWEEP_OUTPUT, "Output logs."},

@@ -268,6 +268,10 @@ bool st_schedule_parse(struct st_str text, struct st_schedule *out, struct st_sc
 
 /* --- times ------------------------------------------------------------------------------------ */
 
+#define EVERY_HOUR ((UINT64_C(1) << 24) - 1)
+/* Longer than any change of a clock for daylight saving time, and the hour after it. */
+#define REAL_TIME_SEARCH_S (INT64_C(4) * 3600)
+
 static bool day_matches(const struct st_schedule *schedule, int64_t day)
 {
     struct st_date date = st_date_of(day);
@@ -312,12 +316,11 @@ static int64_t next_local(const struct st_schedule *schedule, int64_t after_s)
     return ST_NEVER_S;
 }
 
-int64_t st_schedule_next(const struct st_schedule *schedule, const struct st_zone *zone,
-                         int64_t after_s)
+/* Each local time fires once, whatever a change of the clock does to it. */
+static int64_t next_by_wall_clock(const struct st_schedule *schedule, const struct st_zone *zone,
+                                  int64_t after_s)
 {
     int64_t time_s = after_s;
-    if (schedule->period_s != 0)
-        time_s = (after_s / schedule->period_s + 1) * schedule->period_s;
 
     /* In the second pass of a repeated hour, the next local times have fired already. */
     int64_t local_s = after_s + st_zone_offset(zone, after_s);
@@ -327,6 +330,37 @@ int64_t st_schedule_next(const struct st_schedule *schedule, const struct st_zon
             return ST_NEVER_S;
         time_s = st_zone_utc(zone, local_s);
     }
+    return time_s;
+}
+
+/* Each real minute fires if the clock shows a time that matches. */
+static int64_t next_by_real_time(const struct st_schedule *schedule, const struct st_zone *zone,
+                                 int64_t after_s)
+{
+    for (int64_t time_s = (after_s / 60 + 1) * 60; time_s < ST_NEVER_S;) {
+        for (int64_t end_s = time_s + REAL_TIME_SEARCH_S; time_s < end_s; time_s += 60) {
+            int64_t local_s = time_s + st_zone_offset(zone, time_s);
+            if (local_s >= 0 && has_bit(schedule->minutes, local_s / 60 % 60) &&
+                day_matches(schedule, local_s / ST_DAY_S))
+                return time_s;
+        }
+
+        /* Each hour of a day that matches has a time. So this day does not match. */
+        time_s = next_by_wall_clock(schedule, zone, time_s - 1);
+    }
+    return ST_NEVER_S;
+}
+
+int64_t st_schedule_next(const struct st_schedule *schedule, const struct st_zone *zone,
+                         int64_t after_s)
+{
+    int64_t time_s;
+    if (schedule->period_s != 0)
+        time_s = (after_s / schedule->period_s + 1) * schedule->period_s;
+    else if (schedule->hours == EVERY_HOUR)
+        time_s = next_by_real_time(schedule, zone, after_s);
+    else
+        time_s = next_by_wall_clock(schedule, zone, after_s);
     return time_s < ST_NEVER_S ? time_s : ST_NEVER_S;
 }
 

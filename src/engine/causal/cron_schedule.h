@@ -6,6 +6,8 @@
  * also have names. `L` is the last day of the month, `FRI#2` the second Friday, and `5L` the last
  * one. If neither field for the day is `*`, a day has to match only one of them.
  *
+ * If every hour matches, the times follow real time through a change of the clock. Otherwise each local time fires once.
+ *
  * A duration, such as `90m` or `1h30m`, counts from 1970 in UTC. So it needs no start, and no zone.
  *
  * Times count seconds since 1970.

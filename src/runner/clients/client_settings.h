@@ -81,6 +81,7 @@ struct client_home {
     const char *line;                     /* of <state>/wired; it goes on with the work tree */
     const char *needed_line;              /* of the part that has to be set up before */
     const char *question, *skip_question; /* the second is about --skip-heartbeats */
+    const char *turns_question;           /* about --take-turns */
     const char *last_step;                /* which the person has to take */
     const char *settings_file;            /* JSON, in the directory */
     const char *without_settings;         /* what to do if that file is missing */

@@ -14,9 +14,9 @@ program_sources += files(
   'hook_guard.c',
   'json_events.c',
   'openclaw.c',
-  'openclaw_plugin.c',
   'opencode.c',
-  'opencode_plugin.c',
   'transcript.c',
   'usage_limit_times.c',
 )
+
+subdir('plugins')

@@ -1,6 +1,6 @@
 /*
  * openclaw.c - OpenClaw. Its Gateway runs the agents, so `strata run` does not start it. It loads
- * Strata's plugin (openclaw_plugin.c), which calls the hooks and wakes the agents.
+ * Strata's plugin (plugins/openclaw/), which calls the hooks and wakes the agents.
  *
  * Each call of OpenClaw's program takes seconds, and it cannot add to a list. It has just written its
  * settings as plain JSON when it installed the plugin, so Strata edits them itself.
@@ -110,6 +110,9 @@ static const struct client_home home = {
         "give all agents of OpenClaw this workspace, and let their memory search read its facts",
     .skip_question = "skip OpenClaw's heartbeats while no task or message waits (their other "
                      "checks then do not run)",
+    .turns_question =
+        "run each cron job and heartbeat that several Gateways have on only one of them "
+        "(except jobs whose name ends in @here)",
     .last_step = "if OpenClaw's Gateway runs, restart it: openclaw gateway restart",
     .settings_file = "openclaw.json",
     .without_settings = "set up OpenClaw first",

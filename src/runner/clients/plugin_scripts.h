@@ -1,4 +1,4 @@
-/* plugin_scripts.h - the plugins in JavaScript, which are too long for their clients' files. */
+/* plugin_scripts.h - the texts of the plugins in JavaScript. The build makes them from plugins/. */
 #ifndef ST_CLIENTS_PLUGIN_SCRIPTS_H
 #define ST_CLIENTS_PLUGIN_SCRIPTS_H
 

@@ -1,11 +1,12 @@
 // croner_times.mjs PROGRAM DIRECTORY - compares the times of seeded cron expressions with those of
 // croner, which npm installs into DIRECTORY. STRATA_EXPRESSIONS sets their number.
 //
-// Strata differs from croner on purpose in two points, and only where a clock changes:
+// Strata differs from croner on purpose in two points, and only where a clock changes, and the hour is fixed:
 //   - A time in a skipped hour fires when that hour ends. Croner moves it on by the whole hour.
 //   - A time in a repeated hour fires only in the first pass.
 // So each answer must equal croner's times of the wall clock, placed by these rules with the zone
-// data of Node. Unless a clock changes near one of the times, it must also equal croner's own answer.
+// data of Node. If every hour matches, each real minute that shows such a time counts.
+// Unless a clock changes near one of the times, it must also equal croner's own answer.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { existsSync } from 'node:fs';
@@ -113,6 +114,29 @@ function byWallClock({ zone, start, text }) {
   return times.join(' ');
 }
 
+function matchesEveryHour(text) {
+  const hourly = new Cron(`0 ${text.split(' ')[1]} * * *`, { utcOffset: 0 });
+  return Array.from({ length: 24 }, (_, hour) => (hour + 24) * HOUR).every(time => nextOf(hourly, time - 1) === time);
+}
+
+// A local time is shown twice in a repeated hour, and never in a skipped one.
+function byRealTime({ zone, start, text }) {
+  const cron = new Cron(text, { utcOffset: 0 });
+  const times = new Set();
+  const sorted = () => [...times].sort((a, b) => a - b);
+  let local = start + offset(zone, start) - HOUR;
+  for (;;) {
+    local = nextOf(cron, local);
+    if (local === Infinity) return 'refused';
+
+    const offsets = [...new Set([offset(zone, local - DAY), offset(zone, local + DAY)])];
+    if (times.size >= TIMES && local - Math.max(...offsets) > sorted()[TIMES - 1]) return sorted().slice(0, TIMES).join(' ');
+
+    for (const time of offsets.map(ahead => local - ahead))
+      if (time > start && time + offset(zone, time) === local) times.add(time);
+  }
+}
+
 function byCroner({ zone, start, text }) {
   const cron = new Cron(text, { timezone: zone });
   let time = start;
@@ -132,7 +156,7 @@ const answers = execFileSync(program, { input, encoding: 'utf8', maxBuffer: 1 <<
 
 const counts = { equal: 0, refused: 0, deliberate: 0, wrong: 0 };
 for (const [i, one] of cases.entries()) {
-  const expected = byWallClock(one);
+  const expected = matchesEveryHour(one.text) ? byRealTime(one) : byWallClock(one);
   let verdict = answers[i] === expected ? 'refused' : 'wrong';
   let theirs = [];
   if (answers[i] === expected && expected !== 'refused') {

@@ -1,11 +1,12 @@
 #!/bin/sh
-# node.sh lint | format | NAME [ARGUMENT...] - checks or lays out the JavaScript of the dashboard and the
+# node.sh lint | format | NAME [ARGUMENT...] - checks or lays out the JavaScript of the dashboard, the plugins and the
 # TypeScript module, or runs NAME.js of this folder with the program $STRATA. First installs the
 # pinned tools, unless they are there.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 page=$here/../../../src/frontends/serve/dashboard
 module=$here/../../../modules/typescript
+plugins=$here/../../../src/runner/clients/plugins
 tools=$here/node_modules
 
 # Tests start at the same time.
@@ -19,7 +20,8 @@ tools=$here/node_modules
 layout() {
     "$tools/.bin/prettier" "$1" --log-level warn --print-width 120 --single-quote --arrow-parens avoid \
         "$page"/*.js "$page"/*.ts "$page"/*.css "$page"/*.json "$here"/*.js "$here/tsconfig.json" \
-        "$module"/*.js "$module"/*.ts "$module"/*.json "$here"/../../modules/*.mts
+        "$module"/*.js "$module"/*.ts "$module"/*.json "$here"/../../modules/*.mts \
+        "$plugins"/*.js "$plugins"/*.json "$plugins"/openclaw/*
 }
 
 name=$1
@@ -31,6 +33,7 @@ lint)
     "$tools/.bin/tsc" -p "$page"
     "$tools/.bin/tsc" -p "$here"
     "$tools/.bin/tsc" -p "$module"
+    "$tools/.bin/tsc" -p "$plugins" --typeRoots "$tools/@types"
     ;;
 *) exec node "$here/$name.js" "$@" ;;
 esac

@@ -291,9 +291,6 @@ class Clients(World):
                    ("task", HELP | {"subagent_type": "general"}))
         self.wakes(s, "opencode-1")
         self.is_gone("opencode-1")
-        self.sh(f"cp ~/.config/opencode/plugin/strata.js ~/plugin.mjs && cd {os.environ['CLIENTS']}/../clients && "
-                "node_modules/.bin/tsc --noEmit --strict --allowJs --checkJs --skipLibCheck --module nodenext "
-                "--types node ~/plugin.mjs")
         self.unwire("opencode")
 
     def test_openclaw(self) -> None:

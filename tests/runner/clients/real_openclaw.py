@@ -29,7 +29,7 @@ SEND: Move = ("tool_call", {"id": "message", "args": BRIEF})
 RESUMED = "Your previous turn was interrupted by a gateway restart"
 # The Gateway's `strata`: notes what each hook gets.
 SPY = r"""#!/bin/sh
-[ "$1" = hook ] || exec {strata} "$@"
+[ "$1" = hook ] && [ "$2" != turn ] || exec {strata} "$@"
 input=$(cat)
 printf '%s %s\n' "$2" "$input" >>{hooks}
 exec {strata} "$@" <<END

@@ -12,4 +12,5 @@ core_sources += files(
   'rules.c',
   'rules_rows.c',
   'rules_scan.c',
+  'turn_rule.c',
 )

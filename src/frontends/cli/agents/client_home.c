@@ -4,6 +4,7 @@
  */
 #include "frontends/cli/agents/client_setup.h"
 
+#include "api/internal/replica_states.h"
 #include "frontends/cli/common/user_file.h"
 
 #include <stdlib.h>
@@ -13,6 +14,10 @@
 const struct cli_option opt_skip_heartbeats = {
     "--skip-heartbeats", 0, NULL,
     "with --agents: skip OpenClaw's heartbeats while no task or message waits", 0};
+
+const struct cli_option opt_take_turns = {
+    "--take-turns", 0, NULL,
+    "with --agents: run a scheduled job that several OpenClaw Gateways have on only one", 0};
 
 /* --- the home --------------------------------------------------------------------------------- */
 
@@ -148,4 +153,33 @@ bool client_home_change(struct cli *c, const struct client_place *at,
 {
     const char *facts = client_format(at, "%s/" FACTS_FILE, at->tree);
     return change_settings(c, at, home, facts, add) && change_facts_view(c, at, facts, add);
+}
+
+/* --- taking turns ----------------------------------------------------------------------------- */
+
+static strata *open_for_init(const struct client_place *at)
+{
+    strata_options options = {
+        .size = sizeof options, .state_dir = at->state_dir, .program = "strata init"};
+    strata *s = NULL;
+    (void)strata_open(at->tree, &options, &s, &(strata_error){0});
+    return s;
+}
+
+bool client_home_is_shared(const struct client_place *at)
+{
+    strata *s = open_for_init(at);
+    bool is_shared = s != NULL &&
+                     strata_coordinator_get(s, &(strata_coordinator){0}) == STRATA_OK &&
+                     strata_ledger_is_shared(s);
+    strata_close(s);
+    return is_shared;
+}
+
+void client_home_announce_turns(const struct client_place *at)
+{
+    strata *s = open_for_init(at);
+    if (s != NULL)
+        (void)st_replica_announce_turns(s); /* the Gateway's next turn tries again */
+    strata_close(s);
 }

@@ -228,6 +228,35 @@ static int add_skipping(struct cli *c, const struct client_place *at,
     return note_change(c, at->state_dir, CLIENT_SKIP_LINE);
 }
 
+/* "Check this machine's disk" would run on only one machine. So --yes does not cover this either. */
+static int add_turns(struct cli *c, const struct client_place *at, const struct client_home *home,
+                     struct client_report *report)
+{
+    bool is_given = cli_given(c, &opt_take_turns);
+    if (!is_set_up(c, at->state_dir, cli_format(c, "%s%s", home->line, at->tree))) {
+        if (is_given)
+            cli_warn(c,
+                     "--take-turns has no effect: it needs Strata's plugin, and a workspace in %s",
+                     client_expand(at, home->directory));
+        return 0;
+    }
+
+    bool agreed = is_given || is_set_up(c, at->state_dir, CLIENT_TURNS_LINE);
+    if (!agreed && client_home_is_shared(at)) {
+        agreed = !cli_given(c, &opt_yes) && ask(c, home->turns_question);
+        if (!agreed)
+            cli_note(c, "a job that several Gateways have runs on each; to run it on only one: "
+                        "strata init --agents --take-turns");
+    }
+    if (!agreed)
+        return 0;
+
+    /* A standby has no turn until it takes over, so the others must learn of it now. */
+    client_home_announce_turns(at);
+    add_text(report->settings.changes, CLIENT_TURNS_LINE);
+    return note_change(c, at->state_dir, CLIENT_TURNS_LINE);
+}
+
 static void warn_of(void *c, const char *what)
 {
     cli_warn(c, "%s", what);
@@ -393,6 +422,9 @@ int client_setup_add(struct cli *c, const strata_init_result *made, struct clien
     }
     if (status == 0 && !dry)
         status = add_waking(c, &at, report);
+    for (size_t i = 0; status == 0 && !dry && clients[i] != NULL; i++)
+        if (clients[i]->home != NULL)
+            status = add_turns(c, &at, clients[i]->home, report);
     if (status == 0 && !dry && cli_given(c, &opt_agents_md))
         status = add_agents_md(c, made->state_dir, report);
     if (status == 0 && !dry)
@@ -412,7 +444,8 @@ static bool undo_change(struct cli *c, const char *state_dir, const char *line,
     const char *other =
         part != NULL && !part->local ? client_shared_remove(c, part->name, state_dir) : NULL;
     struct client_lists *lists = lists_of(report, part);
-    bool undone = strcmp(line, "wake") == 0 || strcmp(line, CLIENT_SKIP_LINE) == 0;
+    bool undone = strcmp(line, "wake") == 0 || strcmp(line, CLIENT_SKIP_LINE) == 0 ||
+                  strcmp(line, CLIENT_TURNS_LINE) == 0;
     if (other != NULL) {
         cli_note(c, "%s keeps its entry: another workspace needs it (%s)", part->name, other);
         add_text(lists->shared, line);

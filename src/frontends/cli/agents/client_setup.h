@@ -12,10 +12,11 @@
 #include "frontends/cli/common/cli.h"
 #include "runner/clients/client.h"
 
-/* The line of <state>/wired for --skip-heartbeats. */
-#define CLIENT_SKIP_LINE "skip-heartbeats"
+/* The lines of <state>/wired for --skip-heartbeats and --take-turns. */
+#define CLIENT_SKIP_LINE  "skip-heartbeats"
+#define CLIENT_TURNS_LINE "take-turns"
 
-extern const struct cli_option opt_wake, opt_no_wake, opt_skip_heartbeats;
+extern const struct cli_option opt_wake, opt_no_wake, opt_skip_heartbeats, opt_take_turns;
 
 /* The result: arrays, from cli_array(). */
 struct client_lists {
@@ -70,6 +71,10 @@ bool client_home_has(struct cli *c, const struct client_home *home, const char *
 /* Adds or removes the entries in the settings, and the view of facts. False: a warning says why. */
 bool client_home_change(struct cli *c, const struct client_place *at,
                         const struct client_home *home, bool add);
+/* Whether other machines use the workspace's ledger, through a remote or a cluster. */
+bool client_home_is_shared(const struct client_place *at);
+/* Tells them that this machine's Gateway takes turns. */
+void client_home_announce_turns(const struct client_place *at);
 /* The agents' folders in the worktree, relative to it: "workspace/", or "" for itself. From cli_array(). */
 json_t *client_home_folders_in(struct cli *c, const struct client_home *home, const char *tree);
 /* Visits the warnings about the agents' folders, if the work tree is in a client's home. */

@@ -100,9 +100,12 @@ bool hook_shares_name(const struct hook *h);
 /* Gives the agent's name to the commands of the session, if the client has a way for that. */
 void hook_tell_environment(const struct hook *h);
 
-/* --- hook_waiting.c --------------------------------------------------------------------------- */
+/* --- hook_waiting.c, hook_turn.c: the questions of OpenClaw's Gateway -------------------------- */
 
+/* Opens c->s without an agent. */
+bool hook_open_for_gateway(struct cli *c);
 int hook_waiting(struct cli *c);
+int hook_turn(struct cli *c);
 
 /* --- hook_remote.c ---------------------------------------------------------------------------- */
 

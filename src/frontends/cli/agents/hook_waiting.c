@@ -59,16 +59,21 @@ static void answer_gateway(struct cli *c, const json_t *agents)
                                      "skip_heartbeats", skips, "waiting", waiting));
 }
 
+bool hook_open_for_gateway(struct cli *c)
+{
+    strata_options options = cli_open_options(c);
+    options.agent = NULL;
+    options.program = "strata hook";
+    return !remote_is_used() &&
+           strata_open(c->dir, &options, &c->s, &(strata_error){0}) == STRATA_OK;
+}
+
 int hook_waiting(struct cli *c)
 {
     struct hook h = {.c = c, .client = ST_RUN_CLIENT};
     hook_read(&h);
 
-    strata_options options = cli_open_options(c);
-    options.agent = NULL;
-    options.program = "strata hook";
-    if (!remote_is_used() &&
-        strata_open(c->dir, &options, &c->s, &(strata_error){0}) == STRATA_OK) {
+    if (hook_open_for_gateway(c)) {
         /* A new line of the queue is a task, and a fact from another machine belongs in its view. */
         (void)strata_files_update(c->s, 0, NULL);
         answer_gateway(c, json_object_get(h.input, "agents"));

@@ -16,6 +16,7 @@ program_sources += files(
   'hook_remote.c',
   'hook_session.c',
   'hook_tools.c',
+  'hook_turn.c',
   'hook_waiting.c',
   'project_clone.c',
   'project_places.c',
