@@ -130,6 +130,7 @@ compat_tests += {'compat-v11-git-hooks': files('v11-git-hooks.bats')}
 compat_tests += {'compat-v10-grants': files('v10-grants.bats')}
 compat_tests += {'compat-v11-locks': files('v11-locks.bats')}
 compat_tests += {'compat-v11-profiles': files('v11-profiles.bats')}
+compat_tests += {'compat-v11-turns': files('v11-turns.bats')}
 compat_tests += {'compat-v11-service': files('v11-service.bats')}
 compat_tests += {'compat-v10-homes': files('v10-homes.bats')}
 compat_tests += {'compat-v10-merge-bases': files('v10-merge-bases.bats')}

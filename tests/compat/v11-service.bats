@@ -47,3 +47,14 @@ share_with_old_and_upgrade() {
     kill -CONT "$(service_pid)"
     same "$kinds" not_syncing
 }
+
+@test "the remedy repeats the service's settings" {
+    share_with_old_and_upgrade
+    install_program "$old"
+    try 0 -C a sync origin --unit --watch 5m
+    patiently runs_installed_program
+    install_program "$built"
+
+    patiently warnings_are old_service
+    has "$(strata -C a status 2>&1)" 'renew it with `strata sync origin --unit --watch 5m`'
+}

@@ -14,6 +14,7 @@ command_tests += {'missing-program': files('missing_program.py')}
 command_tests += {'openclaw-home': files('openclaw_home.py')}
 command_tests += {'client-memory': files('client_memory.py')}
 command_tests += {'openclaw-plugin': files('openclaw_plugin.py')}
+command_tests += {'openclaw-turns': files('openclaw_turns.py')}
 command_tests += {'sessions': files('sessions.py')}
 
 # The clients themselves, which are large: `make judges`.

@@ -2,6 +2,7 @@ core_tests += {'test_command': files('test_command.c')}
 core_tests += {'test_glob': files('test_glob.c')}
 core_tests += {'test_lease': files('test_lease.c')}
 core_tests += {'test_ledger': files('test_ledger.c')}
+core_tests += {'test_turn_rule': files('test_turn_rule.c')}
 
 # Every state of the ledger's rules, and of their Promela models: docs/internals/ledger-checks.md.
 ledger_explorer = declare_dependency(include_directories: test_inc, dependencies: xxhash, link_with: memory_core)

@@ -1,0 +1,303 @@
+#!/usr/bin/env python3
+"""Scheduled turns and woken runs, with stand-ins for two Gateways. real_turns.py has the real ones."""
+import json
+import select
+import shlex
+import shutil
+import time
+import unittest
+import uuid
+from pathlib import Path
+
+from session_world import World
+
+STAND_IN = Path(__file__).resolve().with_name("stand_in_gateway.mjs")
+POLL = "Follow the heartbeat monitor scratch context when provided."
+DAILY = {"kind": "cron", "expr": "0 7 * * *", "tz": "Europe/Berlin"}
+ALARM = {"text": "the smoke alarm went off", "contextKey": None}
+
+
+def isolated(name="brief", text="Write the brief", schedule=DAILY):
+    return {"name": name, "schedule": schedule, "payload": {"kind": "agentTurn", "message": text}}
+
+
+def reminder(text="Call the dentist"):
+    return {"name": text, "schedule": {"kind": "at", "at": "2027-01-05T09:00:00Z"}, "payload": {"kind": "systemEvent", "text": text}}
+
+
+HEARTBEAT = {"name": "heartbeat-main", "schedule": {"kind": "every", "everyMs": 1800000}, "payload": {"kind": "heartbeat"}}
+
+
+class Machine(World):
+    def __init__(self, test, name, hub):
+        super().__init__()
+        test.addCleanup(self.doCleanups)
+        self.setUp()
+        self.tree = self.home / ".openclaw/workspace"
+        self.tree.mkdir(parents=True)
+        self.plugin = self.home / ".config/strata/openclaw"
+        (self.home / ".openclaw/openclaw.json").write_text("{}")
+        (self.bin / "openclaw").write_text("#!/bin/sh\necho 9 tools before_tool_call\n")
+        (self.bin / "openclaw").chmod(0o755)
+        (self.bin / "systemctl").symlink_to("/bin/false")
+        self.at_terminal(f"touch QUEUE.md && strata share {hub} --name {name} --yes")
+
+    def at_terminal(self, command, answer="y"):
+        return self.sh(f"yes {answer} | head | script -qec {shlex.quote(command)} /dev/null")
+
+    def boot(self, has_event_queues=True):
+        sdk = self.plugin / "node_modules/openclaw"
+        if has_event_queues:
+            sdk.mkdir(parents=True, exist_ok=True)
+            (sdk / "package.json").write_text('{"type": "module", "exports": {"./*": "./sdk.js"}}')
+            (sdk / "sdk.js").write_text("export const peekSystemEventEntries = () => globalThis.systemEvents;")
+        self.gateway = self.start(["node", str(STAND_IN), str(self.plugin / "strata.js"), str(self.tree)])
+
+    def post(self, event, context=None, **given):
+        context = {"agentId": "main", "sessionId": "s", "sessionKey": "agent:main:main"} | (context or {})
+        self.send(self.gateway, {"event": event, "given": given, "context": context})
+
+    def answer(self):
+        return json.loads(self.gateway.stdout.readline())
+
+    def emit(self, event, context=None, **given):
+        self.post(event, context, **given)
+        return self.answer()
+
+    def start_job(self, job, is_due=True):
+        self.job_id = uuid.uuid4().hex
+        self.emit("cron_changed", action="started", jobId=self.job_id, runAtMs=1000,
+                  job=job | {"state": {"nextRunAtMs": 1000 if is_due else 2000}})
+
+    def post_turn(self, job, scratch=""):
+        kind = job["payload"]["kind"]
+        context = {"trigger": "cron", "jobId": self.job_id} if kind == "agentTurn" else {"trigger": "heartbeat"}
+        prompt = job["payload"].get("text", f"{POLL}\n{scratch}")
+        self.post("before_agent_reply", context, cleanedBody=f"{prompt}\nCurrent time: {time.time()}")
+
+    def begins(self, job, scratch="", is_due=True):
+        """Whether the model is called."""
+        self.start_job(job, is_due)
+        self.post_turn(job, scratch)
+        return not self.answer().get("handled")
+
+    def finish(self, status="ok"):
+        self.emit("cron_changed", action="finished", jobId=self.job_id, status=status)
+        self.eventually(lambda: not self.sh(f"pgrep -P {self.gateway.pid} || true"))
+
+    def runs(self, job, scratch="", is_due=True):
+        is_called = self.begins(job, scratch, is_due)
+        self.finish()
+        return is_called
+
+    def waits_for(self, job):
+        self.start_job(job)
+        self.post_turn(job)
+        self.assertEqual(select.select([self.gateway.stdout], [], [], 2)[0], [])
+
+    def last_log(self):
+        return self.emit("seen")["log"][-1]
+
+
+@unittest.skipUnless(shutil.which("node", path="/usr/bin:/bin"), "needs Node.js")
+class Gateways(World):
+    def setUp(self):
+        super().setUp()
+        self.hub = self.root / "hub"
+        self.sh(f"git init -q --bare {self.hub}")
+
+    def machine(self, name, options="--take-turns"):
+        m = Machine(self, name, self.hub)
+        m.sh(f"strata init --agents --yes {options} && strata sync")
+        return m
+
+    def two_gateways(self):
+        box, pi = self.machine("box"), self.machine("pi")
+        box.sh("strata sync")
+        box.boot()
+        pi.boot()
+        return box, pi
+
+    def pushes(self):
+        return int(self.sh(f"git -C {self.hub} rev-list --count refs/strata/ledger"))
+
+
+class Turns(Gateways):
+    def test_each_kind_of_job_runs_once_whoever_comes_first(self):
+        box, pi = self.two_gateways()
+        for job in isolated(), reminder(), HEARTBEAT:
+            before = self.pushes()
+            self.assertEqual([m.runs(job) for m in (box, pi, pi, box)], [True, False, True, False])
+            self.assertEqual(self.pushes() - before, 4)
+            self.assertIn("skipped, since box has run it", pi.emit("seen")["log"][-2])
+        self.assertEqual(box.data("pending")["cases"] + pi.data("pending")["cases"], [])
+
+    def test_a_standby_skips_what_it_has_missed_and_then_takes_over(self):
+        box, pi = self.two_gateways()
+        self.assertEqual([m.runs(isolated()) for m in (box, box, box, pi, pi)], [True, True, True, False, True])
+
+    def test_a_waiting_gateway_takes_over_after_a_failure_or_a_kill(self):
+        box, pi = self.two_gateways()
+        for name, mishap in ("fails", lambda: box.finish("error")), ("exits", box.gateway.kill):
+            self.assertTrue(box.begins(isolated(name)))
+            pi.waits_for(isolated(name))
+            mishap()
+            self.assertEqual(pi.answer(), {})
+            pi.finish()
+
+        box.boot()
+        self.assertFalse(box.runs(isolated("exits")))
+        self.assertTrue(box.begins(isolated("is killed")))
+        pi.waits_for(isolated("is killed"))
+        box.kill(box.gateway)
+        self.assertEqual(pi.answer(), {})
+        pi.finish()
+        self.assertEqual(box.data("pending")["cases"] + pi.data("pending")["cases"], [])
+
+    def test_a_waiting_gateway_skips_after_a_success(self):
+        box, pi = self.two_gateways()
+        self.assertTrue(box.begins(isolated()))
+        pi.waits_for(isolated())
+        box.finish()
+        self.assertEqual(pi.answer(), {"handled": True})
+
+    def test_the_main_session_does_not_wait_and_counts_the_active_run(self):
+        box, pi = self.two_gateways()
+        self.assertTrue(box.begins(HEARTBEAT))
+        self.assertFalse(pi.runs(HEARTBEAT))
+        box.finish()
+        self.assertTrue(pi.runs(HEARTBEAT))
+
+    def test_a_reminder_that_waits_for_the_next_heartbeat_runs_once(self):
+        called = []
+        for m in self.two_gateways():
+            m.start_job(reminder())
+            m.finish()
+            m.post_turn(reminder())
+            called.append(not m.answer())
+            m.finish()
+        self.assertEqual(called, [True, False])
+
+    def test_some_jobs_run_on_each_machine(self):
+        box, pi = self.two_gateways()
+        for job in isolated("disk@here"), isolated("Memory Dreaming Promotion"), isolated(schedule={"kind": "on-exit"}):
+            self.assertTrue(box.runs(job) and pi.runs(job), job)
+        self.assertTrue(box.runs(isolated()) and pi.runs(isolated(), is_due=False))
+        self.assertTrue(pi.runs(isolated(text="Write another brief")))
+        self.assertTrue(box.runs(HEARTBEAT, "check box") and pi.runs(HEARTBEAT, "check pi"))
+
+    def test_a_skipped_turn_loses_no_system_event(self):
+        box, pi = self.two_gateways()
+        box.runs(HEARTBEAT)
+        pi.emit("queue", events=[ALARM])
+        self.assertTrue(pi.runs(HEARTBEAT))
+
+        box.runs(HEARTBEAT)
+        notice = {"text": "the brief was delivered", "contextKey": "cron-direct-delivery:7"}
+        pi.emit("queue", events=[notice])
+        pi.start_job(HEARTBEAT)
+        pi.emit("queue", events=[])
+        pi.post_turn(HEARTBEAT)
+        self.assertEqual(pi.answer(), {"handled": True})
+        self.assertEqual(pi.emit("seen")["queue"], [notice])
+
+    def test_without_the_ledger_only_the_last_runner_goes_on(self):
+        box, pi = self.two_gateways()
+        self.assertEqual([m.runs(isolated()) for m in (box, pi)], [True, False])
+        self.assertTrue(pi.runs(isolated("only on pi")))
+        self.hub.rename(self.root / "away")
+        self.assertEqual([m.runs(isolated()) for m in (pi, box)], [False, True])
+        self.assertIn("box ran it last", pi.last_log())
+        self.assertTrue(pi.runs(isolated("only on pi")) and pi.runs(isolated("new on pi")))
+
+    def test_turns_go_on_after_old_runs_are_dropped(self):
+        box, pi = self.two_gateways()
+        for _ in range(5):
+            box.runs(isolated())
+        pi.sh("strata sync")
+        box.at_terminal("strata sync && strata archive --older-than 0s --drop --yes")
+        self.assertEqual(box.data("op list"), [])
+        self.assertEqual([m.runs(isolated()) for m in (box, pi, pi, box)], [True, False, True, False])
+        self.assertIn("/7)", box.last_log())
+
+    def test_a_single_gateway_pushes_nothing(self):
+        box, pi = self.machine("box"), self.machine("pi", options="")
+        box.sh("strata sync")
+        before = self.pushes()
+        for m in box, pi:
+            m.boot()
+            self.assertTrue(m.runs(isolated()))
+        self.assertEqual(self.pushes(), before)
+
+        pi.sh("strata init --agents --take-turns && strata uninit --yes")
+        box.sh("strata sync")
+        self.assertTrue(box.runs(isolated()))
+        self.assertEqual(box.data("op list"), [])
+
+    def test_it_needs_an_answer_or_the_option(self):
+        m = self.machine("box", options="")
+        wired = m.tree / ".git/strata/wired"
+        for answer, options in ("y", "--yes"), ("n", ""):
+            self.assertIn("strata init --agents --take-turns", m.at_terminal(f"strata init --agents {options}", answer))
+            self.assertNotIn("take-turns", wired.read_text())
+        self.assertIn("on only one of them", m.at_terminal("strata init --agents"))
+        self.assertIn("take-turns", wired.read_text())
+
+        self.assertIn("needs --agents", m.sh("strata init --take-turns", 2))
+        self.assertIn("has no effect", self.sh("strata init --agents --take-turns 2>&1"))
+
+
+class OneGateway(Gateways):
+    def test_only_a_scheduled_heartbeat_without_events_is_idle(self):
+        m = self.machine("box", "--skip-heartbeats")
+        m.boot()
+        self.assertFalse(m.runs(HEARTBEAT))
+        m.post_turn(HEARTBEAT)
+        self.assertEqual(m.answer(), {})
+
+        # The event comes while the heartbeat waits, and the turn takes it before the hook.
+        m.start_job(HEARTBEAT)
+        m.emit("queue", events=[ALARM])
+        time.sleep(0.25)
+        m.emit("seen")
+        m.emit("queue", events=[])
+        m.post_turn(HEARTBEAT)
+        self.assertEqual(m.answer(), {})
+
+    def test_an_older_openclaw_loads_the_plugin_and_keeps_its_heartbeats(self):
+        m = self.machine("box", "--skip-heartbeats")
+        m.boot(has_event_queues=False)
+        self.assertTrue(m.runs(HEARTBEAT))
+
+    def test_a_woken_run_cannot_edit_the_memory(self):
+        m = self.machine("box", "--wake")
+        m.sh("strata add inbox --for main && ln -s MEMORY.md link.md && echo tea >MEMORY.md")
+        m.boot()
+        m.emit("start")
+        m.eventually(lambda: m.emit("seen")["woken"])
+        call = m.emit("seen")["woken"][0]
+        self.assertIn("only the `message` tool reaches a person", call["message"])
+
+        def refusal(context, tool, **params):
+            return m.emit("before_tool_call", context, toolName=tool, toolCallId="1", params=params).get("blockReason", "")
+
+        woken = {"sessionKey": call["sessionKey"]}
+        for path in "MEMORY.md", "./USER.md", f"{m.tree}/memory/../MEMORY.md", "~/.openclaw/workspace/USER.md", "link.md":
+            self.assertIn("strata fact set", refusal(woken, "edit", path=path), path)
+            self.assertIn("NOT changed", refusal(woken, "apply_patch", input=f"*** Begin Patch\n*** Update File: {path}\n"))
+            self.assertEqual(refusal({}, "write", path=path) + refusal(woken, "read", path=path), "")
+        self.assertEqual(refusal(woken, "write", path="docs/MEMORY.md"), "")
+
+    def test_the_question_about_a_task_cannot_edit_the_memory_either(self):
+        m = self.machine("box", options="")
+        m.boot()
+        run = {"runId": "r1"}
+        m.emit("before_prompt_build", run)
+        m.sh("strata add inbox --for main && STRATA_OPENCLAW_SESSION=main/r1 strata claim 1")
+        m.emit("agent_end", run, success=True)
+        m.emit("before_prompt_build", {"runId": "r2"})
+        self.assertTrue(m.emit("before_tool_call", toolName="write", params={"path": "MEMORY.md"})["block"])
+
+
+if __name__ == "__main__":
+    unittest.main()
