@@ -257,7 +257,7 @@ set -- -- "$@"
 IFS='
 '
 for path in $STRATA_WRITABLE; do set -- --bind "$path" "$path" "$@"; done
-exec bwrap --ro-bind / / --dev /dev "$@"
+exec bwrap --ro-bind / / --dev /dev --ro-bind /dev/shm /dev/shm "$@"
 END
     chmod +x "$TOP/wrapper"
     person 0 rules --confine-with "$TOP/wrapper"
