@@ -13,16 +13,22 @@
 
 #include "api/coordination/operations.h"
 #include "base/os/trace.h"
+#include "base/os/zone_files.h"
+#include "engine/causal/cron_schedule.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 /* A lost race shows the winner's run at the next reading. So more than a few mean that the ledger grants nothing. */
 #define RACES_MAX 5
+/* The clock that dates a run may be this far behind that of a scheduler. Milliseconds. */
+#define TOLERANCE_MS (60 * 1000)
 
 struct job_run {
     uint64_t number; /* 0: there is none */
     uint64_t token;  /* 0: it is pruned */
+    uint64_t ended_ms;
     bool is_own;
 };
 
@@ -69,37 +75,57 @@ static void name_run(struct st_turn *turn, uint64_t job, uint64_t number)
 }
 
 /* Within a read. */
-static bool run_exists(strata *s, uint64_t job, uint64_t number)
+static bool find_run(strata *s, uint64_t job, uint64_t number, struct job_run *found)
 {
     struct st_turn turn;
     name_run(&turn, job, number);
 
     struct st_rules *rules = st_ledger_rules(s->ledger);
     struct st_operation o;
-    return st_operation_read(rules, st_str_of(turn.key), &o) == ST_OK ||
-           st_pruned_read(rules, st_str_of(turn.key), &o.state, &o.ended_ms) == ST_OK;
+    bool exists = st_operation_read(rules, st_str_of(turn.key), &o) == ST_OK ||
+                  st_pruned_read(rules, st_str_of(turn.key), &o.state, &o.ended_ms) == ST_OK;
+    if (exists)
+        *found = (struct job_run){.number = number, .ended_ms = o.ended_ms};
+    return exists;
 }
 
 /* The numbers have no gaps, so bisection finds the last one. A million runs take 40 lookups. */
-static uint64_t latest_number(strata *s, uint64_t job)
+static struct job_run find_latest(strata *s, uint64_t job)
 {
+    struct job_run latest = {0};
     if (st_lib_ledger_begin(s) != STRATA_OK)
-        return 0;
+        return latest;
 
-    uint64_t present = 0, absent = 1;
-    while (absent < INT64_MAX && run_exists(s, job, absent)) {
-        present = absent;
+    uint64_t absent = 1;
+    while (absent < INT64_MAX && find_run(s, job, absent, &latest))
         absent *= 2;
-    }
-    while (absent - present > 1) {
-        uint64_t middle = present + (absent - present) / 2;
-        if (run_exists(s, job, middle))
-            present = middle;
-        else
+    while (absent - latest.number > 1) {
+        uint64_t middle = latest.number + (absent - latest.number) / 2;
+        if (!find_run(s, job, middle, &latest))
             absent = middle;
     }
     (void)st_lib_ledger_end(s, ST_OK);
-    return present;
+    return latest;
+}
+
+/* False if we cannot read the schedule. The Gateway then skips one turn too many at worst. */
+static bool has_come_due_since(const struct st_turn_job *job, uint64_t ended_ms, uint64_t now_ms)
+{
+    uint64_t since_ms = ended_ms + TOLERANCE_MS;
+    if (job->every_ms != 0)
+        return since_ms + job->every_ms <= now_ms;
+    if (job->cron == NULL || job->zone == NULL)
+        return false;
+
+    struct st_schedule schedule;
+    struct st_schedule_fault fault;
+    ST_AUTO(st_zone_file_release) struct st_zone_file file = {.bytes = NULL};
+    if (!st_schedule_parse(st_str_of(job->cron), &schedule, &fault) ||
+        st_zone_load(&file, job->zone) != ST_OK)
+        return false;
+
+    int64_t next_s = st_schedule_next(&schedule, &file.zone, (int64_t)(since_ms / 1000));
+    return next_s <= (int64_t)(now_ms / 1000);
 }
 
 static enum st_turn_run state_of(const struct st_operation *row, bool is_alive)
@@ -114,7 +140,7 @@ static enum st_turn_run state_of(const struct st_operation *row, bool is_alive)
 static struct job_run read_latest(strata *s, uint64_t job, struct st_turn_facts *facts,
                                   struct st_turn *turn)
 {
-    struct job_run run = {.number = latest_number(s, job)};
+    struct job_run run = find_latest(s, job);
     if (run.number == 0)
         return run;
 
@@ -124,6 +150,7 @@ static struct job_run read_latest(strata *s, uint64_t job, struct st_turn_facts 
     if (st_operation_look(s, turn->key, &o, &row) != STRATA_OK)
         facts->has_ledger = false;
     run.token = o.token;
+    run.ended_ms = MAX(run.ended_ms, row.ended_ms);
 
     /* A ledger that is not shared names no machines. Only its coordinator can have begun a run. */
     bool names_machine = run.token != 0 && st_ledger_is_shared(s->ledger);
@@ -160,14 +187,21 @@ static int claim(strata *s, uint64_t job, uint64_t number, struct st_turn *turn)
 
     turn->token = answer.token;
     turn->executor = answer.executor;
-    note_write(s, job, (struct job_run){number, answer.token, .is_own = true});
+    note_write(s, job, (struct job_run){.number = number, .token = answer.token, .is_own = true});
     return STRATA_OK;
 }
 
-static int try_turn(strata *s, uint64_t job, struct st_turn_facts facts, struct st_turn *turn)
+static int try_turn(strata *s, const struct st_turn_job *given, bool has_ledger,
+                    struct st_turn *turn)
 {
     *turn = (struct st_turn){.executor = -1};
+    uint64_t job = st_checksum(given->identity, strlen(given->identity));
+    uint64_t now_ms = s->log.env->wall_ms(s->log.env->ctx);
+
+    struct st_turn_facts facts = {.has_ledger = has_ledger, .may_wait = given->may_wait};
     struct job_run latest = read_latest(s, job, &facts, turn);
+    facts.is_outdated = has_come_due_since(given, latest.ended_ms, now_ms);
+
     turn->has_ledger = facts.has_ledger;
     turn->verdict = st_turn_decide(facts);
     if (turn->verdict == ST_TURN_SKIP)
@@ -179,26 +213,23 @@ static int try_turn(strata *s, uint64_t job, struct st_turn_facts facts, struct 
     return claim(s, job, takes_over ? latest.number : latest.number + 1, turn);
 }
 
-void st_turn_begin(strata *s, const char *job, bool may_wait, struct st_turn *out)
+void st_turn_begin(strata *s, const struct st_turn_job *job, struct st_turn *out)
 {
     *out = (struct st_turn){.verdict = ST_TURN_RUN, .executor = -1};
     if (st_lib_ledger_open(s) != STRATA_OK)
         return;
 
-    uint64_t checksum = st_checksum(job, strlen(job));
-    struct st_turn_facts facts = {.has_ledger = true, .may_wait = may_wait};
     int code = STRATA_CONFLICT;
     for (int races = 0; code == STRATA_CONFLICT && races < RACES_MAX; races++) {
         code = st_lib_confirm(s);
         if (code == STRATA_OK)
-            code = try_turn(s, checksum, facts, out);
+            code = try_turn(s, job, true, out);
     }
     if (code == STRATA_OK)
         return;
 
     ST_TRACE("turn: deciding without the ledger: %s", s->error.message);
-    facts.has_ledger = false;
-    (void)try_turn(s, checksum, facts, out);
+    (void)try_turn(s, job, false, out);
 }
 
 int st_turn_end(strata *s, const struct st_turn *turn, bool is_done)

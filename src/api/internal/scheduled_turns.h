@@ -5,6 +5,15 @@
 #include "engine/strong/rules/turn_rule.h"
 #include "strata.h"
 
+struct st_turn_job {
+    const char *identity; /* equal on all Gateways that have the job */
+    bool may_wait;        /* waiting blocks no chat */
+
+    uint64_t every_ms; /* 0: it has no interval */
+    const char *cron;  /* NULL: it has no cron expression */
+    const char *zone;  /* of that expression */
+};
+
 struct st_turn {
     enum st_turn_verdict verdict; /* ST_TURN_CLAIM: the ledger has granted the run */
     bool has_ledger;
@@ -15,8 +24,8 @@ struct st_turn {
     int executor;   /* a granted run ends when this descriptor is closed */
 };
 
-/* Decides one turn of the job that this text identifies. If the ledger fails, it decides without it. */
-void st_turn_begin(strata *s, const char *job, bool may_wait, struct st_turn *out);
+/* Decides one turn of the job. If the ledger fails, it decides without it. */
+void st_turn_begin(strata *s, const struct st_turn_job *job, struct st_turn *out);
 /* Ends a granted run. Unless it is done, another Gateway may take it over. After an error, the caller may retry. */
 int st_turn_end(strata *s, const struct st_turn *turn, bool is_done);
 

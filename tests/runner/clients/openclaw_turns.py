@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Scheduled turns and woken runs, with stand-ins for two Gateways. real_turns.py has the real ones."""
 import json
+import os
 import select
 import shlex
 import shutil
@@ -14,6 +15,7 @@ from session_world import World
 STAND_IN = Path(__file__).resolve().with_name("stand_in_gateway.mjs")
 POLL = "Follow the heartbeat monitor scratch context when provided."
 DAILY = {"kind": "cron", "expr": "0 7 * * *", "tz": "Europe/Berlin"}
+DAY_S = 86400
 ALARM = {"text": "the smoke alarm went off", "contextKey": None}
 
 
@@ -135,6 +137,22 @@ class Turns(Gateways):
     def test_a_standby_skips_what_it_has_missed_and_then_takes_over(self):
         box, pi = self.two_gateways()
         self.assertEqual([m.runs(isolated()) for m in (box, box, box, pi, pi)], [True, True, True, False, True])
+
+    def test_a_run_stops_counting_when_the_job_is_due_again(self):
+        box, pi = self.machine("box"), self.machine("pi")
+        passed = self.root / "passed"
+        for m in box, pi:
+            m.sh(f"strata sync && ln -sf {Path(os.environ['STRATA_MORTAL']).resolve()} {m.bin}/strata")
+            m.env["STRATA_PASSED"] = str(passed)
+            m.boot()
+
+        with_seconds = isolated(schedule=DAILY | {"expr": "30 0 7 * * *"})
+        weekly = isolated(schedule={"kind": "every", "everyMs": 7 * DAY_S * 1000})
+        yearly = isolated(schedule=DAILY | {"expr": f"0 7 1 {(time.gmtime().tm_mon + 5) % 12 + 1} *"})
+        jobs = isolated(), with_seconds, HEARTBEAT, weekly, yearly, reminder()
+        self.assertTrue(all(box.runs(job) for job in jobs))
+        passed.write_text(f"{2 * DAY_S}\n")
+        self.assertEqual([pi.runs(job) for job in jobs], [True, True, True, False, False, False])
 
     def test_a_waiting_gateway_takes_over_after_a_failure_or_a_kill(self):
         box, pi = self.two_gateways()

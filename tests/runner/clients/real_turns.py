@@ -253,7 +253,7 @@ class Turns(unittest.TestCase):
         self.add(isolated("disk", at()) | {"name": "disk @here"})
         self.add(isolated("by-hand", daily(6 * 3600)))
         for m in self.both:
-            m.call("cron.run", id=m.job("by-hand")["id"], mode="force")
+            m.sh(f"openclaw cron run {m.job('by-hand')['id']}")
 
         self.pi.finishes("only-pi")
         self.assert_counts("only-pi", self.pi)

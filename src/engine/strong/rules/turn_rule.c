@@ -16,6 +16,7 @@ enum st_turn_verdict st_turn_decide(struct st_turn_facts facts)
         return facts.may_wait ? ST_TURN_WAIT : ST_TURN_SKIP;
     }
 
-    bool is_done = facts.latest == ST_TURN_RUN_FINISHED && is_others && !facts.is_counted;
+    bool covers_turn = is_others && !facts.is_counted && !facts.is_outdated;
+    bool is_done = facts.latest == ST_TURN_RUN_FINISHED && covers_turn;
     return is_done ? ST_TURN_SKIP : ST_TURN_CLAIM;
 }

@@ -5,7 +5,8 @@
  * catch-ups differ by machine, so an occurrence has no name that all of them know. The ledger only orders the job's
  * *runs*, and the rule is: a Gateway skips its turn if another one has run the job since its previous turn.
  *
- * That needs no clock and no leader. A job that only one Gateway has is never skipped.
+ * That turn may be long ago, or the job may be new here. So a run also stops counting when the job comes due again.
+ * The rule needs no leader. A job that only one Gateway has is never skipped.
  */
 #ifndef ST_TURN_RULE_H
 #define ST_TURN_RULE_H
@@ -26,6 +27,7 @@ struct st_turn_facts {
     enum st_turn_run latest; /* of the job */
     bool is_own;             /* this Gateway began that run */
     bool is_counted;         /* this Gateway has skipped a turn for that run already */
+    bool is_outdated;        /* the job has come due again since that run ended */
 };
 
 enum st_turn_verdict {

@@ -1,10 +1,11 @@
 /*
  * hook_turn.c - `strata hook turn`: a Gateway asks whether it is to run a scheduled job.
  *
- *   in    {"job": "what makes two jobs the same", "may_wait": true}
+ *   in    {"job": "what makes two jobs the same", "may_wait": true, "cron": "0 7 * * *", "zone": "UTC"}
  *   out   {"run": false, "note": "skipped, since box has run it (turn/3f9a.../7)"}
  *   in    done
  *
+ * A job with an interval has `every_ms` in place of `cron` and `zone`.
  * If the ledger has granted the run, this process holds it until more input comes. Anything but `done` frees the
  * run for another Gateway. So does the end of the input, which is how a Gateway's death shows.
  * Without an answer, the Gateway runs the job.
@@ -49,15 +50,15 @@ static void report(struct cli *c, const struct st_turn *turn, bool is_done)
         st_sleep_ms(WAIT_MS);
 }
 
-static void take_turn(struct cli *c, const char *job, bool may_wait)
+static void take_turn(struct cli *c, const struct st_turn_job *job)
 {
     struct st_turn turn;
-    st_turn_begin(c->s, job, may_wait, &turn);
+    st_turn_begin(c->s, job, &turn);
     while (turn.verdict == ST_TURN_WAIT) {
         bool has_given_up = st_fd_wait(fileno(stdin), WAIT_MS) != 0;
         if (has_given_up)
             return;
-        st_turn_begin(c->s, job, may_wait, &turn);
+        st_turn_begin(c->s, job, &turn);
     }
 
     (void)cli_json_line(
@@ -83,9 +84,16 @@ int hook_turn(struct cli *c)
     struct hook h = {.c = c, .client = ST_RUN_CLIENT};
     hook_read(&h);
 
-    const char *job = hook_text(h.input, "job");
-    if (job != NULL && hook_open_for_gateway(c) && has_to_ask(c->s))
-        take_turn(c, job, json_is_true(json_object_get(h.input, "may_wait")));
+    json_int_t every_ms = json_integer_value(json_object_get(h.input, "every_ms"));
+    const struct st_turn_job job = {
+        .identity = hook_text(h.input, "job"),
+        .may_wait = json_is_true(json_object_get(h.input, "may_wait")),
+        .every_ms = every_ms > 0 ? (uint64_t)every_ms : 0,
+        .cron = hook_text(h.input, "cron"),
+        .zone = hook_text(h.input, "zone"),
+    };
+    if (job.identity != NULL && hook_open_for_gateway(c) && has_to_ask(c->s))
+        take_turn(c, &job);
 
     json_decref(h.arguments);
     json_decref(h.input);

@@ -24,13 +24,15 @@
 #define RUN_TIME   12
 #define SILENCE    30 /* until a machine counts as gone */
 #define STORY_TIME (100 * INTERVAL)
+#define TOLERANCE  6 /* for the clock that dates a run */
 #define RUNS_MAX   1000
 
 struct run {
     int gateway, began, occurrence;
     bool is_delivered;
     bool is_recorded; /* the ledger has its start and its end, and has never taken it for dead */
-    bool follows_catch_up; /* its Gateway's previous turn was late */
+    bool
+        is_near_catch_up; /* its Gateway's previous turn was late, or this late one is just before the next */
     bool had_ledger, had_old_news;
 };
 
@@ -38,6 +40,7 @@ struct run {
 struct entry {
     int token, gateway;
     enum st_turn_run state;
+    int ended;
 };
 
 struct gateway {
@@ -152,15 +155,21 @@ static void begin_run(struct story *s, int id, bool is_claimed)
         (struct run){.gateway = id,
                      .began = s->now,
                      .occurrence = occurrence_at(s, g),
-                     .follows_catch_up = g->was_late,
+                     .is_near_catch_up = g->was_late || (g->is_late && g->due - s->now <= STAGGER),
                      .had_ledger = has_ledger(s, g),
                      .had_old_news = g->known.token != s->ledger.token || g->known.token == 0};
     g->run_ends = s->now + 1 + below(s, RUN_TIME);
     s->last_start = s->now;
 
     if (is_claimed)
-        s->ledger = g->known = (struct entry){s->ledger.token + 1, id, ST_TURN_RUN_ACTIVE};
+        s->ledger = g->known = (struct entry){s->ledger.token + 1, id, ST_TURN_RUN_ACTIVE, 0};
     g->run_token = is_claimed ? s->ledger.token : 0;
+}
+
+static bool has_come_due_since(const struct story *s, int ended)
+{
+    int since = ended + TOLERANCE;
+    return s->is_cron ? since / INTERVAL < s->now / INTERVAL : since + INTERVAL <= s->now;
 }
 
 static void take_turn(struct story *s, int id)
@@ -172,9 +181,16 @@ static void take_turn(struct story *s, int id)
         .latest = g->known.state,
         .is_own = g->known.gateway == id,
         .is_counted = g->known.token == g->counted,
+        .is_outdated = has_come_due_since(s, g->known.ended),
     });
 
     g->has_turn = verdict == ST_TURN_WAIT;
+    bool is_skipped_for_old_run = verdict == ST_TURN_SKIP && has_ledger(s, g) &&
+                                  s->ledger.state != ST_TURN_RUN_ACTIVE &&
+                                  s->now - s->ledger.ended > INTERVAL + TOLERANCE;
+    if (is_skipped_for_old_run)
+        fail_msg("seed %u: the turn at %d is skipped for an earlier occurrence", s->seed, s->now);
+
     if (verdict == ST_TURN_SKIP)
         g->counted = g->known.token;
     if (verdict == ST_TURN_CLAIM || verdict == ST_TURN_RUN)
@@ -186,8 +202,11 @@ static void end_run(struct story *s, struct gateway *g)
     bool still_holds = s->ledger.token == g->run_token && s->ledger.state == ST_TURN_RUN_ACTIVE;
     g->run->is_delivered = true;
     g->run->is_recorded = still_holds && has_ledger(s, g);
-    if (g->run->is_recorded)
-        s->ledger.state = g->known.state = ST_TURN_RUN_FINISHED;
+    if (g->run->is_recorded) {
+        s->ledger.state = ST_TURN_RUN_FINISHED;
+        s->ledger.ended = s->now;
+        g->known = s->ledger;
+    }
     g->run = NULL;
 }
 
@@ -213,7 +232,7 @@ static bool is_within_limits(const struct run *first, const struct run *second)
 {
     if (!first->had_ledger && !second->had_ledger)
         return first->had_old_news || second->had_old_news;
-    return !first->is_recorded || !second->had_ledger || second->follows_catch_up;
+    return !first->is_recorded || !second->had_ledger || second->is_near_catch_up;
 }
 
 /* Returns how many runs were repeats. */

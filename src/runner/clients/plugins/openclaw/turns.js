@@ -16,12 +16,19 @@ const HEAD_START_MS = 20 * 1000;
 
 /**
  * Jobs are the same if their agent, name, schedule and text are. Ids, anchors and staggers differ by machine.
- * @type {(job: CronJob, agent: string, text: string) => string}
+ * @param {CronJob} job
+ * @param {string} agent
+ * @param {string} text
  */
-const identityOf = ({ name, schedule }, agent, text) => {
+const describeJob = ({ name, schedule }, agent, text) => {
   const { kind, at, everyMs, expr, tz } = schedule ?? {};
   const zone = expr && (tz ?? Intl.DateTimeFormat().resolvedOptions().timeZone);
-  return JSON.stringify([agent, name, kind, at && Date.parse(at), everyMs, expr?.trim().split(/\s+/), zone, text]);
+  const fields = expr?.trim().split(/\s+/);
+  const identity = JSON.stringify([agent, name, kind, at && Date.parse(at), everyMs, fields, zone, text]);
+
+  // A sixth field comes first and has the seconds, which Strata's schedules lack.
+  const cron = (fields?.length === 6 ? fields.slice(1) : fields)?.join(' ');
+  return { job: identity, every_ms: everyMs, cron, zone };
 };
 
 /**
@@ -59,7 +66,7 @@ export const takeTurns = (openclaw, workspace) => {
     if (due.isLocal) return true;
 
     const isFirstAttempt = !due.turn;
-    due.turn ??= startTurn(workspace, { job: identityOf(due.job, agent, text), may_wait: mayWait });
+    due.turn ??= startTurn(workspace, { ...describeJob(due.job, agent, text), may_wait: mayWait });
     const { run = true, note } = await due.turn.answer;
     if (note && isFirstAttempt) openclaw.logger.info(`strata: ${due.job.name}: ${note}`);
     return run;
