@@ -22,8 +22,6 @@
 
 /* A lost race shows the winner's run at the next reading. So more than a few mean that the ledger grants nothing. */
 #define RACES_MAX 5
-/* The clock that dates a run may be this far behind that of a scheduler. Milliseconds. */
-#define TOLERANCE_MS (60 * 1000)
 
 struct job_run {
     uint64_t number; /* 0: there is none */
@@ -108,12 +106,12 @@ static struct job_run find_latest(strata *s, uint64_t job)
     return latest;
 }
 
-/* False if we cannot read the schedule. The Gateway then skips one turn too many at worst. */
+/* A run is dated by its Gateway's clock, so it never seems to end before it was due.
+ * False if we cannot read the schedule. The Gateway then skips one turn too many at worst. */
 static bool has_come_due_since(const struct st_turn_job *job, uint64_t ended_ms, uint64_t now_ms)
 {
-    uint64_t since_ms = ended_ms + TOLERANCE_MS;
     if (job->every_ms != 0)
-        return since_ms + job->every_ms <= now_ms;
+        return ended_ms + job->every_ms <= now_ms;
     if (job->cron == NULL || job->zone == NULL)
         return false;
 
@@ -124,7 +122,8 @@ static bool has_come_due_since(const struct st_turn_job *job, uint64_t ended_ms,
         st_zone_load(&file, job->zone) != ST_OK)
         return false;
 
-    int64_t next_s = st_schedule_next(&schedule, &file.zone, (int64_t)(since_ms / 1000));
+    int64_t after_s = (int64_t)(ended_ms / 1000) - job->second;
+    int64_t next_s = st_schedule_next(&schedule, &file.zone, after_s) + job->second;
     return next_s <= (int64_t)(now_ms / 1000);
 }
 

@@ -12,6 +12,7 @@ struct st_turn_job {
     uint64_t every_ms; /* 0: it has no interval */
     const char *cron;  /* NULL: it has no cron expression */
     const char *zone;  /* of that expression */
+    uint8_t second;    /* within each minute that it names */
 };
 
 struct st_turn {

@@ -260,6 +260,7 @@ class Turns(Gateways):
             self.assertNotIn("take-turns", wired.read_text())
         self.assertIn("on only one of them", m.at_terminal("strata init --agents"))
         self.assertIn("take-turns", wired.read_text())
+        self.assertIn("runs on only one of them", m.sh("strata init --agents --yes"))
 
         self.assertIn("needs --agents", m.sh("strata init --take-turns", 2))
         self.assertIn("has no effect", self.sh("strata init --agents --take-turns 2>&1"))

@@ -43,6 +43,11 @@ def daily(delay_s: int = 0, stagger_s: int = 0) -> Json:
     return {"kind": "cron", "expr": expression, "tz": "Europe/Berlin", "staggerMs": stagger_s * 1000}
 
 
+def each_minute() -> Json:
+    second = int(time.time() + LEAD_S) % 60
+    return {"kind": "cron", "expr": f"{second} * * * * *", "staggerMs": 0}
+
+
 def isolated(name: str, schedule: Json, delivery: Json = ANNOUNCE) -> Json:
     payload = {"kind": "agentTurn", "message": f"Do JOB-{name} now."}
     return {"name": name, "schedule": schedule, "sessionTarget": "isolated", "payload": payload, "delivery": delivery}
@@ -316,8 +321,7 @@ class Turns(unittest.TestCase):
         self.assertEqual(deliveries["failing"], [other.name])
 
     def test_only_the_last_runner_goes_on_without_the_remote(self) -> None:
-        second = int(time.time() + LEAD_S) % 60
-        self.add(isolated("offline", {"kind": "cron", "expr": f"{second} * * * * *", "staggerMs": 0}))
+        self.add(isolated("offline", each_minute()))
         for m in self.both:
             self.addCleanup(m.call, "cron.remove", id=m.job("offline")["id"])
         self.assert_runs_once("offline")
@@ -329,6 +333,17 @@ class Turns(unittest.TestCase):
         self.assert_counts("offline", runner, runner)
         self.assertIn("runs here, although the ledger is out of reach", runner.notes("offline"))
         self.assertRegex(other.notes("offline")[1], f"out of reach and {runner.name} ran it last")
+
+    def test_a_moved_job_misses_no_occurrence(self) -> None:
+        job = isolated("moved", each_minute())
+        self.box.add(job)
+        self.box.finishes("moved")
+        self.box.call("cron.remove", id=self.box.job("moved")["id"])
+
+        self.pi.add(job)
+        self.addCleanup(self.pi.call, "cron.remove", id=self.pi.job("moved")["id"])
+        self.pi.finishes("moved")
+        self.assert_counts("moved", self.box, self.pi)
 
     def test_the_job_of_the_guide_is_accepted(self) -> None:
         (command,) = commands_of_guide("Run each job once")

@@ -390,6 +390,8 @@ static void put_setup(struct cli *c, const char *state_dir, const struct client_
     cli_line("%s", client_may_wake(state_dir)
                        ? "Strata wakes idle agents; to end that: strata init --agents --no-wake"
                        : "to let Strata wake idle agents: strata init --agents --wake");
+    if (is_set_up(c, state_dir, CLIENT_TURNS_LINE))
+        cli_line("%s", "a job that several Gateways have runs on only one of them");
     cli_line(
         "agents in a sandbox write through the MCP tools; for the command line, let it write to %s",
         state_dir);

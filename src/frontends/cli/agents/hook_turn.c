@@ -5,7 +5,7 @@
  *   out   {"run": false, "note": "skipped, since box has run it (turn/3f9a.../7)"}
  *   in    done
  *
- * A job with an interval has `every_ms` in place of `cron` and `zone`.
+ * A job with an interval has `every_ms` in place of `cron` and `zone`. An expression may add a `second`.
  * If the ledger has granted the run, this process holds it until more input comes. Anything but `done` frees the
  * run for another Gateway. So does the end of the input, which is how a Gateway's death shows.
  * Without an answer, the Gateway runs the job.
@@ -91,6 +91,7 @@ int hook_turn(struct cli *c)
         .every_ms = every_ms > 0 ? (uint64_t)every_ms : 0,
         .cron = hook_text(h.input, "cron"),
         .zone = hook_text(h.input, "zone"),
+        .second = (uint8_t)json_integer_value(json_object_get(h.input, "second")),
     };
     if (job.identity != NULL && hook_open_for_gateway(c) && has_to_ask(c->s))
         take_turn(c, &job);

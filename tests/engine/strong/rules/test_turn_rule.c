@@ -24,7 +24,6 @@
 #define RUN_TIME   12
 #define SILENCE    30 /* until a machine counts as gone */
 #define STORY_TIME (100 * INTERVAL)
-#define TOLERANCE  6 /* for the clock that dates a run */
 #define RUNS_MAX   1000
 
 struct run {
@@ -168,8 +167,7 @@ static void begin_run(struct story *s, int id, bool is_claimed)
 
 static bool has_come_due_since(const struct story *s, int ended)
 {
-    int since = ended + TOLERANCE;
-    return s->is_cron ? since / INTERVAL < s->now / INTERVAL : since + INTERVAL <= s->now;
+    return s->is_cron ? ended / INTERVAL < s->now / INTERVAL : ended + INTERVAL <= s->now;
 }
 
 static void take_turn(struct story *s, int id)
@@ -187,7 +185,7 @@ static void take_turn(struct story *s, int id)
     g->has_turn = verdict == ST_TURN_WAIT;
     bool is_skipped_for_old_run = verdict == ST_TURN_SKIP && has_ledger(s, g) &&
                                   s->ledger.state != ST_TURN_RUN_ACTIVE &&
-                                  s->now - s->ledger.ended > INTERVAL + TOLERANCE;
+                                  s->now - s->ledger.ended > INTERVAL;
     if (is_skipped_for_old_run)
         fail_msg("seed %u: the turn at %d is skipped for an earlier occurrence", s->seed, s->now);
 

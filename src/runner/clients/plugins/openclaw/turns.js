@@ -26,9 +26,10 @@ const describeJob = ({ name, schedule }, agent, text) => {
   const fields = expr?.trim().split(/\s+/);
   const identity = JSON.stringify([agent, name, kind, at && Date.parse(at), everyMs, fields, zone, text]);
 
-  // A sixth field comes first and has the seconds, which Strata's schedules lack.
-  const cron = (fields?.length === 6 ? fields.slice(1) : fields)?.join(' ');
-  return { job: identity, every_ms: everyMs, cron, zone };
+  // A sixth field comes first and has the seconds. Strata's schedules lack it, so only a single second can be added.
+  const second = fields?.length === 6 ? Number(fields[0]) : 0;
+  const cron = Number.isInteger(second) ? fields?.slice(-5).join(' ') : undefined;
+  return { job: identity, every_ms: everyMs, cron, zone, second };
 };
 
 /**
