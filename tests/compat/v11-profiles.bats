@@ -43,7 +43,8 @@ with_old() { # with_old COMMAND...
     sync_homes a
     at a try 0 -C a/.claude-work sync
     has "$stderr" "is left to the workspace in $TOP/a/.claude,"
-    [ -L a/.claude/linked/agents ] && [ ! -e a/.claude-work/linked/agents ]
+    [ -L a/.claude/linked/agents ]
+    [ ! -e a/.claude-work/linked/agents ]
 
     at b "$old" -C b/.claude-work sync
     same "$(cat b/$skill)" 'Tag the release.'

@@ -12,8 +12,8 @@
 #include "base/os/file_replace.h"
 #include "engine/privacy/file_verdict.h"
 #include "frontends/cli/agents/projects.h"
-#include "frontends/cli/common/service_check.h"
 #include "frontends/cli/agents/projects_hook.h"
+#include "frontends/cli/common/service_check.h"
 
 #include <inttypes.h>
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # folder_owners.bats - two profiles of Claude Code on one machine, and the list of a machine's shared folders.
-# shellcheck disable=SC2154
+# shellcheck disable=SC2088,SC2154
 
 load ../../../support/helpers
 load ../../../support/remote_ledger
@@ -40,7 +40,8 @@ work_has() { # work_has TEXT
     share_clients a
     share_second_profile a
     hasnt "$output" ship
-    [ ! -e a/$SKILL ] && [ ! -e a/.claude-work/linked/agents ]
+    [ ! -e a/$SKILL ]
+    [ ! -e a/.claude-work/linked/agents ]
     at a try 0 -C a/.claude-work pending --json
     json '.data.cases == []'
 
