@@ -81,8 +81,8 @@ def read(path: Path) -> Defect:
 
 
 def read_source(source: str) -> str:
-    if not source.endswith(".c"):
-        raise Unusable(f"{source} is no .c file, and only those are compiled again")
+    if not source.endswith((".c", ".js")):
+        raise Unusable(f"{source} is no .c file or script of a plugin, and only those are compiled again")
     if not (ROOT / source).is_file():
         raise Unusable(f"there is no file {source}")
     return (ROOT / source).read_text(encoding="utf-8")

@@ -46,11 +46,26 @@ class Build:
                 if is_our_archive and word not in self.members:
                     self.members[word] = {Path(line).name for line in self.run(["ar", "t", word]).splitlines()}
 
+    def c_file_of(self, source: str) -> str:
+        """A script is compiled as the C file in which the build embeds it."""
+        if source.endswith(".c"):
+            return source
+        query = self.run(["ninja", "-t", "query", os.path.relpath(ROOT / source, self.folder)])
+        return os.path.relpath(self.folder / query.split()[-1], ROOT)
+
+    def embed(self, script: str, wrong_script: Path) -> Path:
+        right_c = os.path.relpath(ROOT / self.c_file_of(script), self.folder)
+        wrong_c = wrong_script.with_suffix(".c")
+        replaced = {right_c: str(wrong_c), os.path.relpath(ROOT / script, self.folder): str(wrong_script)}
+        command = shlex.split(self.run(["ninja", "-t", "commands", "-s", right_c]))
+        self.run([replaced.get(word, word) for word in command])
+        return wrong_c
+
     def learn_sources(self, sources: set[str]) -> None:
-        self.compiles = {source: {} for source in sources}
+        self.compiles = {self.c_file_of(source): {} for source in sources}
         for entry in json.loads((self.folder / "compile_commands.json").read_text(encoding="utf-8")):
             source = os.path.relpath(self.folder / entry["file"], ROOT)
-            if source in sources:
+            if source in self.compiles:
                 self.compiles[source][entry["output"]] = shlex.split(entry["command"])
 
     def object_of(self, source: str, link: list[str]) -> str | None:
@@ -98,6 +113,8 @@ class Build:
 
         changed = False
         for source, wrong_source in wrong_sources.items():
+            if not source.endswith(".c"):
+                source, wrong_source = self.c_file_of(source), self.embed(source, wrong_source)
             right_object = self.object_of(source, link)
             if right_object is None:
                 continue
