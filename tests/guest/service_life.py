@@ -262,6 +262,7 @@ class Story:
         pid = Service(self.bob, "notes").pid()
         self.bob.run("rm -rf notes && mkdir notes")
         self.bob.use_deploy_key("notes", "notes")
+        self.bob.machine = "server-2"  # the deleted replica keeps its name
         self.expect_working_service(self.bob, "notes", self.bob.share("notes", "notes"))
         self.expect(Service(self.bob, "notes").pid() != pid, "the service of the deleted folder has ended")
         self.await_text(self.bob, "notes/MEMORY.md", "Tuesday")
