@@ -295,7 +295,7 @@ class OneGateway(Gateways):
         m.emit("start")
         m.eventually(lambda: m.emit("seen")["woken"])
         call = m.emit("seen")["woken"][0]
-        self.assertIn("only the `message` tool reaches a person", call["message"])
+        self.assertIn("only the `message` tool reaches people", call["message"])
 
         def refusal(context, tool, **params):
             return m.emit("before_tool_call", context, toolName=tool, toolCallId="1", params=params).get("blockReason", "")

@@ -20,7 +20,7 @@ export const askWhatWaits = (workspace, agents) => hook('waiting', workspace, { 
 const wakingMessage = things =>
   `Strata: waiting for you: ${things.slice(0, 10).join(', ')}. ` +
   'Run `strata wait --wait 0s` and do what it gives you, until nothing is left. ' +
-  'Nobody reads your answer: only the `message` tool reaches a person.';
+  'Nobody reads your answer: only the `message` tool reaches people.';
 
 /**
  * @param {OpenClaw} openclaw
