@@ -416,6 +416,8 @@ static bool may_be_torn(const struct st_file_facts *f)
     bool is_shared = f->shared == ST_SHARED_PRESENT && f->hold == ST_PROBLEM_NONE;
     if (!f->precedes_boot || !is_shared)
         return false;
+    if (f->has_kept_stamp && f->content != f->shown_content)
+        return true;
 
     /* The power may also have failed before the list had the file, so zeros need no shown text. */
     if (f->shown_text.n == 0)
@@ -501,9 +503,9 @@ static struct st_file_order decide_changed(const struct update_survey *survey,
     if (may_be_torn(f))
         return (struct st_file_order){
             ST_ACTION_SHOW, "a crash is no edit",
-            .doubt =
-                "it was empty or had zeros after a restart, as a crash can leave it, so it has "
-                "the shared text again; if you meant that change, make it again",
+            .doubt = "it was empty, had zeros or was half written after a restart, as a crash can "
+                     "leave it, so it has "
+                     "the shared text again; if you meant that change, make it again",
             .asks = ST_ASKS_ALWAYS};
 
     bool is_earlier = f->has_shown && f->earlier_edits < f->shown.edits;

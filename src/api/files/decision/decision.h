@@ -145,6 +145,7 @@ struct st_file_facts {
     bool may_be_dropped; /* it is from the time of versions that were dropped */
     bool has_set_mtime;  /* a tool has set it, as one does that copies the file */
     bool precedes_boot;  /* it has not changed since the machine started */
+    bool has_kept_stamp; /* its size and times say that nobody has written it */
     /* Looked up only if a rule can depend on them. */
     uint64_t earlier_edits; /* the shared text was this one after so many edits; 0: never */
     bool was_saved;         /* some replica saved it, later than the shown text */

@@ -236,13 +236,13 @@ static void file_batch_release(struct file_batch *batch)
     free(batch->unfinished);
 }
 
-/* `track` and `doctor` name a file that is left out, so no other command has to. One pending item covers all the
- * files behind a link. */
+/* `track` and `doctor` name a file that is left out, so no other command has to. In the clients' folders,
+ * links are common, and one pending item covers all the files behind one. */
 static void report(strata *s, const struct file_batch *batch, const struct st_file_entry *e,
                    int code)
 {
-    bool is_behind_link =
-        e->problem == ST_PROBLEM_UNSHARED && st_link_in_way_of(s, e->path).text[0] != '\0';
+    bool is_behind_link = e->problem == ST_PROBLEM_UNSHARED && st_files_have_links(s) &&
+                          st_link_in_way_of(s, e->path).text[0] != '\0';
     bool is_quiet =
         (e->problem == ST_PROBLEM_LEFT_OUT || is_behind_link) && !st_files_is_temporary(code);
     batch->call->report(batch->call->arg, e->path, is_quiet ? STRATA_OK : code);

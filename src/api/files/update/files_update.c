@@ -99,7 +99,12 @@ static bool entry_dirty(strata *s, unsigned flags, const struct st_file_entry *e
     bool was_refused_on_disk = e->refusal != ST_REFUSAL_NONE && e->stamp.inode != 0;
     if (st_files_stamp(s, e->path, &stamp) != ST_TYPE_FILE)
         return e->kind == ST_ENTRY_VIEW || e->content != 0 || was_refused_on_disk || has_failed;
-    return has_failed || !st_entry_unchanged(e, &stamp);
+
+    /* A crash can keep a file's new bytes, and lose its new size and times. So each boot reads it again. */
+    uint64_t boot_us = s->log.env->boot_time_us(s->log.env->ctx);
+    bool was_read_before_boot = e->kind == ST_ENTRY_FILE && e->problem == ST_PROBLEM_NONE &&
+                                (uint64_t)e->looked_ns / 1000 < boot_us;
+    return has_failed || was_read_before_boot || !st_entry_unchanged(e, &stamp);
 }
 
 struct work {

@@ -1,6 +1,7 @@
 /* test_lib_crashes.c - a file that a crash has emptied, or filled with zeros, before Strata could flush it. */
 #include "support/file_tools.h"
 
+#include "api/files/list/file_list.h"
 #include "api/internal/front_files.h"
 #include "api/internal/front_sharing.h"
 #include "base/os/file_io.h"
@@ -69,6 +70,30 @@ static void test_zeros_do_not_spread(void **state)
     world_run("grep -rq three box/.strata/views/aside");
 }
 
+/* No call sets a file's change time. So the list gets the file's new times instead. */
+static void test_new_bytes_under_the_old_stamp(void **state)
+{
+    (void)state;
+    share_note();
+    world_run("printf 'new\\none\\n' 1<>box/M.md");
+
+    struct st_file_list list = {0};
+    struct st_fault fault;
+    const char *path = world_file("box", "views/tracked");
+    assert_int_equal(st_file_list_load(&list, path, &fault), ST_OK);
+    for (struct st_file_entry *e = list.list; e < list.list + list.count; e++) {
+        if (strcmp(e->path, "M.md") != 0)
+            continue;
+        e->stamp = st_file_stamp_follow(world_path("box/M.md"));
+        e->looked_ns = e->stamp.ctime_ns + ST_STAMP_GRAIN_NS + 1;
+    }
+    assert_int_equal(st_file_list_save(&list, st_env_posix(), path, false, &fault), ST_OK);
+    st_file_list_release(&list);
+
+    st_sleep_ms(ST_STAMP_GRAIN_NS / ST_NS_PER_MS + 1);
+    must_have_text_and_ask();
+}
+
 static void test_zeros_in_a_file_that_the_list_lacks(void **state)
 {
     (void)state;
@@ -99,9 +124,8 @@ int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
     const struct CMUnitTest tests[] = {
-        TEST(test_emptied_file_gets_its_text_back),
-        TEST(test_zeros_do_not_spread),
-        TEST(test_zeros_in_a_file_that_the_list_lacks),
+        TEST(test_emptied_file_gets_its_text_back), TEST(test_zeros_do_not_spread),
+        TEST(test_new_bytes_under_the_old_stamp),   TEST(test_zeros_in_a_file_that_the_list_lacks),
         TEST(test_zeros_in_a_replaced_text),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
