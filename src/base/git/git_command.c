@@ -70,7 +70,7 @@ static const char *const for_landing[] = {
  * so ours has to get the path. */
 #define LOGINS_MARK "strata.keepsLogins"
 static const char *const keeping_logins[] = {
-    LOGINS_MARK "=true", "credential.useHttpPath=true", "credential.helper=",
+    (LOGINS_MARK "=true"), "credential.useHttpPath=true", "credential.helper=",
     ("credential.helper=!f() { GIT_CONFIG_PARAMETERS=${GIT_CONFIG_PARAMETERS%%?" LOGINS_MARK "*}; "
      "case $1 in get) git credential fill || echo quit=1;; store) git credential approve;; esac; "
      "}; f"),

@@ -21,8 +21,10 @@ static struct {
 
 uint64_t __real_st_clock_ms(enum st_clock_kind clock);
 uint64_t __wrap_st_clock_ms(enum st_clock_kind clock);
+/* NOLINTBEGIN(bugprone-reserved-identifier): the linker chooses these names */
 int __real_poll(struct pollfd *fds, nfds_t count, int ms);
 int __wrap_poll(struct pollfd *fds, nfds_t count, int ms);
+/* NOLINTEND(bugprone-reserved-identifier) */
 
 uint64_t __wrap_st_clock_ms(enum st_clock_kind clock)
 {
