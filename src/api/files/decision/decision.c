@@ -504,8 +504,8 @@ static struct st_file_order decide_changed(const struct update_survey *survey,
         return (struct st_file_order){
             ST_ACTION_SHOW, "a crash is no edit",
             .doubt = "it was empty, had zeros or was half written after a restart, as a crash can "
-                     "leave it, so it has "
-                     "the shared text again; if you meant that change, make it again",
+                     "leave it, so it has the shared text again; if you meant that change, make it "
+                     "again",
             .asks = ST_ASKS_ALWAYS};
 
     bool is_earlier = f->has_shown && f->earlier_edits < f->shown.edits;

@@ -77,7 +77,7 @@ static bool rules_have_changed(const strata *s, unsigned flags)
            st_exists(st_rule_store_change_mark(s).text);
 }
 
-static bool entry_dirty(strata *s, unsigned flags, const struct st_file_entry *e)
+static bool entry_dirty(strata *s, unsigned flags, uint64_t boot_us, const struct st_file_entry *e)
 {
     struct st_file_stamp stamp;
     if ((flags & STRATA_FILES_ALL) != 0)
@@ -101,7 +101,6 @@ static bool entry_dirty(strata *s, unsigned flags, const struct st_file_entry *e
         return e->kind == ST_ENTRY_VIEW || e->content != 0 || was_refused_on_disk || has_failed;
 
     /* A crash can keep a file's new bytes, and lose its new size and times. So each boot reads it again. */
-    uint64_t boot_us = s->log.env->boot_time_us(s->log.env->ctx);
     bool was_read_before_boot = e->kind == ST_ENTRY_FILE && e->problem == ST_PROBLEM_NONE &&
                                 (uint64_t)e->looked_ns / 1000 < boot_us;
     return has_failed || was_read_before_boot || !st_entry_unchanged(e, &stamp);
@@ -115,6 +114,7 @@ struct work {
     struct st_tail tail;
     uint64_t beside;
     uint64_t now_ms;
+    uint64_t boot_us;
     struct st_git_activity *git; /* NULL, unless the update visits all tracked files */
     bool git_moved;              /* a commit may have brought an edit that no file shows */
     bool knows_ignore_rules;
@@ -129,6 +129,7 @@ static struct work look(strata *s, unsigned flags)
     const struct st_file_list *r = &s->files->registry;
     uint64_t now = s->log.env->wall_ms(s->log.env->ctx);
     struct work w = {.s = s, .flags = flags, .beside = beside_of(s, r), .now_ms = now};
+    w.boot_us = s->log.env->boot_time_us(s->log.env->ctx);
     bool aged = now < r->checked_ms || now - r->checked_ms > ST_FILES_BOARD_MS;
     bool beside_moved = w.beside != 0 && (w.beside != r->beside || aged);
     bool log_moved = state_moved(s, r, &w.tail);
@@ -165,7 +166,7 @@ static unsigned why_of(strata *s, const struct work *w, const struct st_file_ent
     unsigned why = 0;
     bool has_new_commit =
         e->kind == ST_ENTRY_FILE && w->git != NULL && st_git_changes_of(w->git, e->path) != NULL;
-    if (has_new_commit || entry_dirty(s, w->flags, e))
+    if (has_new_commit || entry_dirty(s, w->flags, w->boot_us, e))
         why |= ST_VIEW_DIRTY;
     if (is_stale(s, w, e))
         why |= ST_VIEW_STALE;
@@ -402,8 +403,10 @@ static int update_once(strata *s, unsigned flags, bool *again)
         return code;
     bool dirty = scans(flags) && (st_git_head_mark(s) != r->git_mark || st_git_has_acted(s));
     dirty = dirty || rules_have_changed(s, flags) || st_memory_folders_are_due(s);
+    uint64_t boot_us = s->log.env->boot_time_us(s->log.env->ctx);
     for (size_t i = 0; !dirty && i < r->count; i++)
-        dirty = entry_dirty(s, flags, &r->list[i]) || has_waiting_commit(s, flags, &r->list[i]);
+        dirty = entry_dirty(s, flags, boot_us, &r->list[i]) ||
+                has_waiting_commit(s, flags, &r->list[i]);
     if (!dirty && !look(s, flags).moved && !st_late_writes_due(s))
         return STRATA_OK;
     /* Receive first, so that lines which Git has put into a tracked file are known. */
