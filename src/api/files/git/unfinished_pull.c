@@ -78,11 +78,14 @@ static bool stash_has_change(struct st_git_activity *a, const char *stash, const
     if (object_checksum(a, stash, "^3:", path) != 0)
         return true;
 
-    /* A stashed deletion conflicts with a pulled edit, unless the update removes that file first. */
     uint64_t stashed = object_checksum(a, stash, ":", path);
-    if (stashed == object_checksum(a, stash, "^:", path))
+    uint64_t before = object_checksum(a, stash, "^:", path);
+    if (stashed == before)
         return false;
-    return stashed != 0 || !is_deleted(a->s, path);
+
+    /* A stashed deletion conflicts with a pulled edit, unless the update removes that file first. */
+    bool meets_edit = stashed == 0 && object_checksum(a, "HEAD", ":", path) != before;
+    return !meets_edit || !is_deleted(a->s, path);
 }
 
 bool st_git_awaits_autostash(struct st_git_activity *a)

@@ -336,3 +336,31 @@ send_mail() {
     exchange
     nobody_asks
 }
+
+@test "a file that is committed again with the same text survives the autostash of its earlier deletion" {
+    share_notes
+    for option in --no-rebase --rebase; do
+        pull web
+        echo rebuild >web/request.md
+        publish web
+        git -C b pull -q $option
+        rm b/request.md
+        exchange
+        pull a
+        git -C a diff --quiet HEAD || publish a
+
+        pull web
+        echo rebuild >web/request.md
+        git -C web add -A
+        git -C web commit -qm "again $option"
+        git -C web push -q
+        git -C b pull -q $option
+        exchange
+        both_read request.md rebuild
+
+        rm b/request.md
+        publish b
+        exchange
+    done
+    nobody_asks
+}
