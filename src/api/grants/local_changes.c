@@ -20,6 +20,9 @@
     ".claude .codex .gemini .cursor .agents .openclaw .dreams .obsidian .vscode .idea .jj .cache " \
     ".venv .tox .terraform *-shm .*_cache .DS_Store .*.sw* .#* *.tmp"
 
+/* While such a file is empty, it only serves a lock, or takes the output of the command. Any other may be a flag. */
+#define NAMES_WITHOUT_STATE "*lock *.lck *.log *.out *.err *-wal *-journal"
+
 struct local_search {
     strata *s;
     uint64_t since_ms;
@@ -92,7 +95,6 @@ static struct st_str without_journal_suffix(const char *path)
     return name;
 }
 
-/* An empty file is usually that of a lock, or for the output of the command itself. */
 static void look_at(struct local_search *search, const char *path, const char *reason)
 {
     struct st_file_stamp stamp;
@@ -102,7 +104,9 @@ static void look_at(struct local_search *search, const char *path, const char *r
     enum st_file_type type = st_files_stamp(search->s, path, &stamp);
     if (type == ST_TYPE_DIRECTORY)
         look_into(search, path, reason);
-    if ((type != ST_TYPE_FILE && type != ST_TYPE_LINK) || stamp.size == 0)
+    if (type != ST_TYPE_FILE && type != ST_TYPE_LINK)
+        return;
+    if (stamp.size == 0 && st_name_is_one_of(st_name_of_path(path), NAMES_WITHOUT_STATE))
         return;
 
     if (st_stamp_changed_since(&stamp, search->since_ms) || has_moved_with_folder(search, path)) {

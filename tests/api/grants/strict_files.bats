@@ -126,3 +126,35 @@ load ../../support/clock
     run -0 locked b true
     gives 1 locked a "$COUNT" --strict-files
 }
+
+@test "an empty dot file is named, since it may be a flag" {
+    begin
+    run -113 --separate-stderr locked a 'touch .sent' --strict-files
+    has "$stderr" '.sent (dot file)'
+}
+
+@test "a command that appends to a shared file by redirection continues the previous holder's text" {
+    begin
+    next='echo $(($(tail -1 count.txt) + 1))'
+    locked a "$next" --strict-files >>a/count.txt
+    locked b "$next" --strict-files >>b/count.txt
+    (cd a && strata once --key third -- sh -c "$next") >>a/count.txt
+    locked b "$next" --strict-files >>b/count.txt
+    syncs b a
+    same "$(paste -sd' ' a/count.txt)" '0 1 2 3 4'
+}
+
+@test "a command that reads a shared file by redirection gets the previous holder's text" {
+    begin
+    gives 1 locked a "$COUNT"
+    gives 1 locked b cat --strict-files <b/count.txt
+    gives 2 locked b "$COUNT"
+    gives 2 strata -C a once --key read -- cat <a/count.txt
+}
+
+@test "an input that the caller has begun to read keeps its position" {
+    begin
+    locked b 'seq 3 >count.txt'
+    locked a 'echo 4 >>count.txt'
+    { read -r _ && gives $'2\n3' locked b cat; } <b/count.txt
+}

@@ -20,6 +20,7 @@
 #include "base/util/alloc.h"
 #include "engine/privacy/secret_formats.h"
 #include "frontends/cli/common/typed_numbers.h"
+#include "frontends/cli/coordination/redirections.h"
 #include "runner/host/child.h"
 
 #include <inttypes.h>
@@ -103,6 +104,7 @@ struct once {
     uint64_t token;
     struct child_term term; /* only with a server */
     bool came_late;         /* the term was over when the grant arrived */
+    struct redirections redirections;
 };
 
 /* --- arguments -------------------------------------------------------------------------------- */
@@ -436,6 +438,7 @@ static int run(struct once *o, uint64_t token, int executor, uint64_t left_ms)
     else if (st_lib_is_slow(o->c->s))
         watch_presence(o, &child);
 
+    redirections_renew(o->c, &o->redirections);
     end_if_asked(o, token, executor);
     st_attempt_will_start(o->c->s);
     bool succeeded = child_run(cli_host(o->c), &child);
@@ -638,6 +641,7 @@ static int once(struct cli *c, const char *budget, uint64_t amount)
     if (error != 0)
         cli_refuse(c, STRATA_USAGE, "nothing was recorded", "cannot run %s: %s", c->args[0],
                    strerror(error));
+    redirections_note(&o.redirections);
     if (cli_open(c) != 0)
         return c->status;
 

@@ -4,4 +4,5 @@ program_sources += files(
   'cmd_log_ops.c',
   'cmd_once.c',
   'operator_check.c',
+  'redirections.c',
 )
