@@ -3,6 +3,7 @@ library_sources += files(
   'markdown_blocks.c',
   'markdown_inline.c',
   'outline.c',
+  'outline_union.c',
   'queue_edits.c',
   'queue_file_edits.c',
   'queue_file_new.c',

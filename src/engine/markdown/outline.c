@@ -8,15 +8,12 @@
 
 #include <stdlib.h>
 
-/* Ranks 1 to 6 are headings. Each column of indentation adds one to RANK_LINE. */
-enum { RANK_TITLE = 1, RANK_PARAGRAPH = 7, RANK_LINE };
-
 /* --- reading ---------------------------------------------------------------------------------- */
 
 static bool is_heading(const struct st_outline_piece *p)
 {
     ST_ASSERT(p != NULL);
-    return p->rank < RANK_PARAGRAPH;
+    return p->rank < ST_OUTLINE_PARAGRAPH;
 }
 
 /* `md` is what the piece's first line is in Markdown, or NULL. */
@@ -26,23 +23,32 @@ static size_t rank_of(struct st_str text, const struct st_md_line *md)
     if (md != NULL && md->kind == ST_MD_HEADING && md->depth == 0)
         return md->level;
     if (md != NULL && md->kind == ST_MD_TEXT && indentation == 0)
-        return RANK_PARAGRAPH;
-    return RANK_LINE + indentation;
+        return ST_OUTLINE_PARAGRAPH;
+    return ST_OUTLINE_LINE + indentation;
 }
 
 static bool can_be_head(const struct st_outline_piece *head, const struct st_outline_piece *p)
 {
     bool follows_empty_line = p->source.p != p->text.p;
     bool introduces = head->text.p[head->text.n - 1] == ':';
-    if (head->rank == RANK_PARAGRAPH && follows_empty_line && !introduces)
+    if (head->rank == ST_OUTLINE_PARAGRAPH && follows_empty_line && !introduces)
         return false;
     return head->rank < p->rank;
+}
+
+const struct st_outline_piece *st_outline_head_after(const struct st_outline_piece *previous,
+                                                     const struct st_outline_piece *p)
+{
+    const struct st_outline_piece *head = previous;
+    while (head != NULL && !can_be_head(head, p))
+        head = head->head;
+    return head;
 }
 
 /* The head that counts for the id. */
 static const struct st_outline_piece *context_of(const struct st_outline_piece *p)
 {
-    bool is_below_title = p->head != NULL && p->head->rank == RANK_TITLE;
+    bool is_below_title = p->head != NULL && p->head->rank == ST_OUTLINE_TITLE;
     return is_heading(p) && is_below_title ? NULL : p->head;
 }
 
@@ -54,9 +60,7 @@ static uint64_t id_of(const struct st_outline_piece *p)
 static void add_piece(struct st_outline *o, struct st_outline_piece p)
 {
     ST_ASSERT(o->list != NULL);
-    p.head = o->count > 0 ? &o->list[o->count - 1] : NULL;
-    while (p.head != NULL && !can_be_head(p.head, &p))
-        p.head = p.head->head;
+    p.head = st_outline_head_after(o->count > 0 ? &o->list[o->count - 1] : NULL, &p);
     if (p.head != NULL)
         p.heading = is_heading(p.head) ? p.head : p.head->heading;
 
@@ -111,7 +115,7 @@ static void add_headings(const struct st_outline_piece *heading, struct st_buf *
 
     bool is_underlined = !st_text_starts(st_line_trim(heading->text), "#");
     if (is_underlined)
-        st_buf_add_line(out, heading->rank == RANK_TITLE ? ST_STR("===") : ST_STR("---"));
+        st_buf_add_line(out, heading->rank == ST_OUTLINE_TITLE ? ST_STR("===") : ST_STR("---"));
 }
 
 /* Rules and the underlines of headings mean the same everywhere. */

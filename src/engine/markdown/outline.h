@@ -11,6 +11,9 @@
 
 #include "base/util/text_scan.h"
 
+/* Ranks 1 to 6 are headings. Each column of indentation adds one to ST_OUTLINE_LINE. */
+enum { ST_OUTLINE_TITLE = 1, ST_OUTLINE_PARAGRAPH = 7, ST_OUTLINE_LINE };
+
 struct st_outline_piece {
     struct st_str text;   /* without the last line ending */
     struct st_str source; /* with it, and with the empty lines in front */
@@ -30,6 +33,9 @@ struct st_outline {
 
 struct st_outline st_outline_of(struct st_str text, bool is_prose);
 void st_outline_release(struct st_outline *o);
+/* The head that `p` would have if it followed `previous`. Both that and the result may be NULL. */
+const struct st_outline_piece *st_outline_head_after(const struct st_outline_piece *previous,
+                                                     const struct st_outline_piece *p);
 
 /* 0.7.0 lists the lines that its merge has put under another heading. An *excerpt* is such lines below
  * their headings. */

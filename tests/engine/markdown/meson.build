@@ -14,3 +14,4 @@ command_tests += {'task-lists-texts': files('texts.bats')}
 command_tests += {'task-lists-random': files('random_plans.py')}
 test('layout-positions', executable('test_layout_positions', 'test_layout_positions.c', dependencies: library_test))
 test('import-paths', executable('test_import_paths', 'test_import_paths.c', dependencies: library_test))
+test('outline-union', executable('test_outline_union', 'test_outline_union.c', dependencies: library_test))

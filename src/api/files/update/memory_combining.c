@@ -14,6 +14,7 @@
 #include "api/files/versions/known_lines.h"
 #include "base/os/file_mode.h"
 #include "base/pure/text_encoding.h"
+#include "engine/markdown/outline_union.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -120,6 +121,38 @@ static bool other_had(const struct note_pair *p, const struct note_side *side, c
     return is_known && st_text_lists(p->m->earlier, '\n', st_str_of(sum_of(path, text).text));
 }
 
+/* What the history under the folder's earlier name says of a text. Another machine may have taken the memory to
+ * the new name first, and this one has gone on editing it under the earlier one. */
+static struct st_shared_past earlier_past(const struct note_pair *p, struct st_str text)
+{
+    const struct st_combining *m = p->m;
+    if (m->earlier_name == NULL)
+        return (struct st_shared_past){0};
+
+    struct st_shared_past past;
+    struct st_pathname path = st_path_in(m->earlier_name, "%s", within_folder(m, p->path));
+    int code = st_shared_past_read(m->s, path.text, text, &past);
+    return code == STRATA_OK ? past : (struct st_shared_past){0};
+}
+
+/* Under its earlier name, the local file may lack an edit that has been received. Then it proves nothing. */
+static bool is_local_behind(const struct note_pair *p)
+{
+    return earlier_past(p, st_buf_str(&p->local.text)).had_text;
+}
+
+/* Whether the local side has edited or deleted the shared text under its earlier name. */
+static bool is_shared_outdated(const struct note_pair *p)
+{
+    if (p->shared.type != ST_TYPE_FILE)
+        return false;
+
+    struct st_shared_past past = earlier_past(p, st_buf_str(&p->shared.text));
+    if (p->local.type == ST_TYPE_MISSING)
+        return past.had_text && past.is_deleted;
+    return (past.had_text || past.has_text) && !is_local_behind(p);
+}
+
 static bool is_unchanged(const struct note_pair *p, const struct note_side *side)
 {
     return side->type == ST_TYPE_FILE && other_had(p, side, p->path, st_buf_str(&side->text));
@@ -199,41 +232,59 @@ static bool is_removed(const struct note_pair *p, const struct note_side *side, 
 
     /* The local line of a renamed note has changed, but the shared note still needs its own. */
     bool was_common = other_had(p, side, st_path_in(p->path, "line").text, line);
-    if (side == &p->shared)
-        return was_common && !p->m->has_renamed;
+    if (side == &p->shared) {
+        bool was_local = was_common || (earlier_past(p, line).had_all_lines && !is_local_behind(p));
+        return was_local && !p->m->has_renamed;
+    }
 
     struct st_shared_past past;
     return was_common ||
            (st_shared_past_read(p->m->s, p->path, line, &past) == STRATA_OK && past.had_all_lines);
 }
 
+static bool is_kept_locally(const void *arg, struct st_str piece)
+{
+    const struct note_pair *p = arg;
+    return !is_removed(p, &p->local, piece);
+}
+
+/* Both texts get plain line ends and no byte order mark. The shared one loses what the local one has removed. */
+static void prepare_union(const struct note_pair *p, struct st_buf *shared, struct st_buf *local)
+{
+    struct st_map is_local = {0};
+    struct st_str rest = st_buf_str(&p->local.text), line;
+    (void)st_take_text(&rest, ST_UTF8_MARK);
+    while (st_line_next(&rest, &line)) {
+        *st_map_at(&is_local, 0, st_line_trim(line)) = 1;
+        st_buf_add_line(local, line);
+    }
+
+    rest = st_buf_str(&p->shared.text);
+    (void)st_take_text(&rest, ST_UTF8_MARK);
+    while (st_line_next(&rest, &line))
+        if (st_map_get(&is_local, 0, st_line_trim(line)) != 0 || !is_removed(p, &p->shared, line))
+            st_buf_add_line(shared, line);
+    shared->failed |= !st_map_release(&is_local);
+}
+
 static int unite_lines(struct note_pair *p)
 {
-    enum { SHARED, LOCAL };
-    ST_AUTO(st_buf_release) struct st_buf both = st_buf_new();
-    struct st_str shared = st_buf_str(&p->shared.text), local = st_buf_str(&p->local.text), line;
-    const char *line_end = st_text_is_crlf(shared) ? "\r\n" : "\n";
-    if (st_take_text(&shared, ST_UTF8_MARK))
+    ST_AUTO(st_buf_release) struct st_buf shared = st_buf_new(), local = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf united = st_buf_new(), both = st_buf_new();
+    prepare_union(p, &shared, &local);
+    struct st_outline_union texts = {st_buf_str(&shared), st_buf_str(&local),
+                                     .is_prose = is_named(p, INDEX), is_kept_locally, p};
+    st_outline_unite(&texts, &united);
+
+    struct st_str stored = st_buf_str(&p->shared.text);
+    const char *line_end = st_text_is_crlf(stored) ? "\r\n" : "\n";
+    if (st_text_starts(stored, ST_UTF8_MARK))
         st_buf_add_text(&both, ST_UTF8_MARK);
-    (void)st_take_text(&local, ST_UTF8_MARK);
+    for (struct st_str rest = st_buf_str(&united), line; st_line_next(&rest, &line);)
+        st_buf_printf(&both, "%.*s%s", (int)line.n, line.p, line_end);
+    both.failed |= shared.failed || local.failed || united.failed;
 
-    struct st_map lines = {0};
-    for (struct st_str rest = local; st_line_next(&rest, &line);)
-        *st_map_at(&lines, LOCAL, st_line_trim(line)) = 1;
-    while (st_line_next(&shared, &line)) {
-        *st_map_at(&lines, SHARED, st_line_trim(line)) = 1;
-        if (st_map_get(&lines, LOCAL, st_line_trim(line)) != 0 || !is_removed(p, &p->shared, line))
-            st_buf_printf(&both, "%.*s%s", (int)line.n, line.p, line_end);
-    }
-    while (st_line_next(&local, &line)) {
-        bool is_new =
-            st_line_trim(line).n > 0 && st_map_get(&lines, SHARED, st_line_trim(line)) == 0;
-        if (is_new && !is_removed(p, &p->local, line))
-            st_buf_printf(&both, "%.*s%s", (int)line.n, line.p, line_end);
-    }
-    both.failed |= !st_map_release(&lines);
-
-    /* The lines that only the local side has come last, so a session would lose those. */
+    /* A session loads only the start of a long index. */
     bool has_grown = both.n > p->shared.text.n && both.n > p->local.text.n;
     if (has_grown && !st_index_text_fits(st_buf_str(&both)))
         st_long_index_note(p->m->s, p->path);
@@ -325,7 +376,8 @@ static int combine_files(struct note_pair *p)
         return STRATA_OK;
 
     bool needs_both = p->m->has_renamed && is_named(p, INDEX);
-    if (is_unchanged(p, shared) && !needs_both)
+    bool is_deleted_here = local->type == ST_TYPE_MISSING && is_shared_outdated(p);
+    if ((is_unchanged(p, shared) || is_deleted_here) && !needs_both)
         return copy_side(p, local, shared);
     if (local->type == ST_TYPE_MISSING || is_unchanged(p, local))
         return copy_side(p, shared, local);
@@ -336,7 +388,11 @@ static int combine_files(struct note_pair *p)
         is_named(p, IGNORE_FILE) || (is_named(p, INDEX) && shared->type == ST_TYPE_FILE);
     if (code == STRATA_OK && past.had_text && !goes_by_lines)
         return copy_side(p, shared, local);
-    return shared->type == ST_TYPE_MISSING ? copy_side(p, local, shared) : keep_both(p);
+
+    bool is_local_newer = !goes_by_lines && is_shared_outdated(p) && !is_private_here(p);
+    if (shared->type == ST_TYPE_MISSING || is_local_newer)
+        return copy_side(p, local, shared);
+    return keep_both(p);
 }
 
 /* --- folders ---------------------------------------------------------------------------------- */

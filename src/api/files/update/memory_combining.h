@@ -6,10 +6,11 @@
 
 struct st_combining {
     strata *s;
-    const char *name;      /* of the shared folder, below the top */
-    const char *local;     /* the absolute path of the other folder, in projects/ */
-    bool is_one_way;       /* the shared folder is about to be removed, so it gets no notes */
-    struct st_str earlier; /* the `sums` of the last call for these folders */
+    const char *name;         /* of the shared folder, below the top */
+    const char *earlier_name; /* a shared folder that the local one has just left; may be NULL */
+    const char *local;        /* the absolute path of the other folder, in projects/ */
+    bool is_one_way;          /* the shared folder is about to be removed, so it gets no notes */
+    struct st_str earlier;    /* the `sums` of the last call for these folders */
     struct st_buf
         *sums; /* gets a line for each file that both have now, and for each line of the index */
     bool was_apart;   /* the shared folder may never have had the earlier texts */

@@ -141,6 +141,22 @@ static uint64_t folder_id(const char *path)
     return info.inode + info.birth_ns;
 }
 
+/* The link that the folder had before the name of its current request; "": there is none. */
+static struct st_pathname link_just_left(const char *root, const char *slug, uint64_t id)
+{
+    ST_AUTO(st_arena_reset) struct st_arena texts = {0};
+    struct st_memory_request request;
+    bool is_renamed = st_memory_request_read(&texts, root, slug, &request) &&
+                      request.earlier_name[0] != '\0' &&
+                      strcmp(request.earlier_name, request.name) != 0;
+    if (!is_renamed)
+        return (struct st_pathname){""};
+
+    struct st_memory_base former =
+        st_memory_base_read(&texts, root, ST_MEMORY_FORMER, request.earlier_name);
+    return former.folder_ids == id ? link_of(request.earlier_name) : (struct st_pathname){""};
+}
+
 /* `mirror` is the slug of the one of the two folders that is a mirror from now on; NULL: neither is. */
 static int combine(strata *s, const char *slug, const char *name, const char *mirror)
 {
@@ -167,6 +183,9 @@ static int combine(strata *s, const char *slug, const char *name, const char *mi
         m.earlier = former.sums;
     else if (last.folder_ids == next.folder_ids)
         m.earlier = last.sums;
+
+    struct st_pathname left = link_just_left(root, slug, local_id);
+    m.earlier_name = left.text[0] != '\0' ? left.text : NULL;
 
     int code = st_memory_combine(&m);
     if (code != STRATA_OK || mirror == NULL)

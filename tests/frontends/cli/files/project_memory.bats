@@ -154,6 +154,49 @@ nothing_is_pending() {
     knows b store "$SHOP|db.md:port 2"
 }
 
+rename_shop() { # rename_shop MACHINE
+    git -C "$1/shop" remote set-url origin "$URL/store"
+    session "$1" shop
+    sync_homes a b a
+}
+
+@test "what a machine changes before it follows a rename counts under the new name" {
+    share_shop
+    remember a shop gone.md 'gone'
+    remember a shop MEMORY.md '- The tests take 5 minutes'
+    sync_homes a b
+    open_clone b shop
+    rename_shop a
+    remember a shop MEMORY.md '- of a'
+
+    remember b shop db.md 'port 2'
+    rm "$(memory_of b shop)/gone.md"
+    sed -i s/5/7/ "$(memory_of b shop)/MEMORY.md"
+    sync_homes a b
+    rename_shop b
+    knows a shop 'MEMORY.md:- [A](db.md)|MEMORY.md:- of a|MEMORY.md:- The tests take 7 minutes|db.md:port 1|db.md:port 2'
+}
+
+@test "a note that has changed under both names is kept twice" {
+    share_shop
+    open_clone b shop
+    rename_shop a
+    remember a shop db.md 'of a'
+    remember b shop db.md 'of b'
+    sync_homes a b
+    rename_shop b
+    knows a shop 'MEMORY.md:- [A](db.md)|MEMORY.md:- [A](db-b.md)|db-b.md:port 1|db-b.md:of b|db.md:port 1|db.md:of a'
+}
+
+@test "combined lines stay under their own headings" {
+    share_shop
+    remember a shop MEMORY.md '## Keep' '- uploads' '## Delete' '- tmp'
+    sync_homes a b
+    remember b shop MEMORY.md '## Keep' '- backups' '## Delete' '- cache'
+    open_clone b shop
+    same "$(paste -sd'|' "$(memory_of b shop)/MEMORY.md")" '- [A](db.md)|## Keep|- uploads|- backups|## Delete|- tmp|- cache'
+}
+
 @test "edits and deletions after uninit count when the machine shares again" {
     remember a shop gone.md gone
     share_shop
