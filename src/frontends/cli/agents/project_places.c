@@ -195,10 +195,18 @@ const char *projects_extend_rules(struct cli *c, const char *root, const struct 
 
 /* --- rules that may surprise ------------------------------------------------------------------ */
 
+/* For a rule that names the project, although its place covers neither that name nor this clone. */
+static const char *indirect_cause(struct cli *c, const char *place)
+{
+    if (place[0] == '/')
+        return cli_format(c, "a clone of it was used in %s, which is excepted", place);
+    return "a clone of it has had the path, the name or a remote of a project that stays local";
+}
+
 const char *projects_indirect_reason(struct cli *c, const char *root, const struct st_buf *rules,
                                      const char *name, const char *path)
 {
-    const char *reason = NULL;
+    const char *cause = NULL;
     struct st_str rest = st_buf_str(rules);
     /* A local clone is meant to follow its source. */
     bool may_surprise = path[0] != '\0' && name[0] != '\0' && name[0] != '+';
@@ -206,16 +214,19 @@ const char *projects_indirect_reason(struct cli *c, const char *root, const stru
         if (rule.is_only)
             continue;
         const char *place = cli_format(c, "%.*s", (int)rule.place.n, rule.place.p);
-        if (is_in_folder(place, path) || st_project_place_covers(rule.place, st_str_of(name)))
+        bool is_of_user = rule.name.n == 0;
+        if (is_in_folder(place, path) ||
+            (is_of_user && st_project_place_covers(rule.place, st_str_of(name))))
             return NULL;
-        if (st_str_equal(rule.name, st_str_of(name)) && place[0] == '/')
-            reason = cli_format(
-                c,
-                "a clone of it was used in %s, which is excepted; to share it once that clone is "
-                "gone, remove the lines with %s from %s, and run `strata share --clients`",
-                place, name, st_project_rules_file(root).text);
+        if (st_str_equal(rule.name, st_str_of(name)))
+            cause = indirect_cause(c, place);
     }
-    return reason;
+    if (cause == NULL)
+        return NULL;
+    return cli_format(c,
+                      "%s; to share it once that clone is gone, remove the lines with %s from %s, "
+                      "and run `strata share --clients`",
+                      cause, name, st_project_rules_file(root).text);
 }
 
 struct rule_check {

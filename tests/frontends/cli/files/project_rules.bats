@@ -268,6 +268,23 @@ is_quiet() { # is_quiet MACHINE
     run ! hub_has okapi
 }
 
+@test "status tells if a clone at the path of an excluded project stops a project" {
+    present a shop "$OWN/shop" first
+    for rule in '--except git.corp.invalid' '--only example.invalid/ann'; do
+        # shellcheck disable=SC2086 # an option and its value
+        share_clients a $rule
+        hasnt "$(in_claude a status)" 'stopped syncing'
+        folder=review-${rule##*[ ./]}
+        later a "$folder" "$CORP/hr" okapi
+        rm -rf "a/$folder"
+        later a "$folder" "$OWN/shop" zebra
+        rm -rf "a/$folder"
+        has "$(in_claude a status)" 'a/shop has stopped syncing'
+        rm a/.claude/.git/info/strata-project-rules
+    done
+    run ! hub_has okapi
+}
+
 @test "a backup brings the rules to a new machine, with or without a repository" {
     share_clients a --except git.corp.invalid
     in_claude a backup "$TOP/saved"
