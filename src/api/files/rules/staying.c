@@ -11,6 +11,7 @@
 #include "api/internal/absent_files.h"
 #include "base/os/utf8_snprintf.h"
 #include "base/pure/shell_quoting.h"
+#include "engine/privacy/client_homes.h"
 
 /* A command has room for few notices, so the files of further groups are only counted. */
 #define GROUPS_NAMED 4
@@ -45,8 +46,19 @@ static bool may_be_own_work(strata *s, const char *path)
     return st_name_is_one_of(st_str_of(path), "vendor/* */vendor/*");
 }
 
+/* A verdict has only the first reason, and a client's login is also named like credentials. */
+static bool is_state_of_client(const struct st_path_candidate *c)
+{
+    if (strcmp(c->skipped, ST_SKIP_CREDENTIALS) == 0)
+        return st_linked_home_part_of(st_str_of(c->path)) != ST_HOME_PART_SHARED;
+    return strstr(c->skipped, ST_OF_THIS_MACHINE) != NULL;
+}
+
 bool st_staying_may_surprise(strata *s, const struct st_path_candidate *c)
 {
+    /* `share --clients` has promised that the clients' state stays. */
+    if (c->skipped != NULL && st_files_have_links(s) && is_state_of_client(c))
+        return false;
     if (c->skipped == NULL || c->is_guess)
         return c->is_guess;
 
@@ -55,10 +67,6 @@ bool st_staying_may_surprise(strata *s, const struct st_path_candidate *c)
         return false;
     if (strcmp(c->skipped, ST_SKIP_DEPENDENCY) == 0)
         return may_be_own_work(s, c->path);
-
-    /* `share --clients` has promised that the clients' state stays. */
-    if (strstr(c->skipped, ST_OF_THIS_MACHINE) != NULL && st_files_have_links(s))
-        return false;
 
     static const char *const reasons[] = {ST_SKIP_CREDENTIALS, ST_SKIP_ADOPTED,
                                           ST_SKIP_REPOSITORY,  ST_SKIP_WORKSPACE,

@@ -110,6 +110,7 @@ SHOP=linked/memory/example.invalid+ann+shop
     hub_has shared-memory
     hub_has shared-skill
     run ! hub_has private-
+    hasnt "$(in_claude a status)" auth.json
 }
 
 @test "the hook joins the user's settings, doctor misses it, and plain share repairs it" {
