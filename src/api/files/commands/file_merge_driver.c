@@ -6,9 +6,11 @@
  * Other merges, such as a revert or that of another branch, merge the two texts as concurrent saves are merged.
  * What needs an operator becomes a pending item. So a tracked file never stops a merge.
  */
+#include "api/files/list/entry_state.h"
 #include "api/files/list/linked_worktree.h"
 #include "api/files/recording/content.h"
 #include "api/files/recording/gate.h"
+#include "api/files/recording/unseen.h"
 #include "api/files/rules/screen.h"
 #include "api/files/saves/git_replay.h"
 #include "api/files/saves/imports.h"
@@ -119,6 +121,19 @@ static int merge_without_records(struct st_tracked *t, const struct st_str sides
     return code == STRATA_OK ? st_files_flush(t->s) : code;
 }
 
+/* A merge by lines can bring back a removed line, or double one. Its result is shared once the hold ends, so a file
+ * that is shared already gets a pending item that quotes nothing. */
+static int refuse_merge(struct st_tracked *t)
+{
+    if (t->s->files->is_locked && t->e->content != 0) {
+        st_entry_note_guess(t->s, t->e);
+        (void)st_tracked_list_saved(t, ST_STR(""),
+                                    "Git has merged it by lines, because one version must not be "
+                                    "shared; check it for old or doubled lines");
+    }
+    return st_lib_fail(t->s, ST_DENIED, "%s has a version that is not shared", t->e->path);
+}
+
 /* A pending item may quote any of the texts. So a merge with one that must not be recorded is left to Git. */
 static int admit_sides(struct st_tracked *t, const char *const texts[3], const size_t sizes[3])
 {
@@ -128,7 +143,7 @@ static int admit_sides(struct st_tracked *t, const char *const texts[3], const s
     for (int i = 1; code == STRATA_OK && i < 3; i++)
         code = st_tracked_store_bytes(t, (struct st_str){texts[i], sizes[i]});
     if (t->refusal != ST_REFUSAL_NONE)
-        return st_lib_fail(t->s, ST_DENIED, "%s has a version that is not shared", t->e->path);
+        return refuse_merge(t);
     return code == STRATA_OK ? st_files_flush(t->s) : code;
 }
 

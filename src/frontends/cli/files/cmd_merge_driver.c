@@ -52,6 +52,7 @@ struct driver {
     bool no_memory;
     bool only_additions;
     bool stays_local;        /* so no pending item may quote it */
+    bool may_have_secret;    /* so no message may quote it either */
     bool has_prose_conflict; /* in a file with a view; only with `only_additions` */
 };
 
@@ -161,8 +162,10 @@ static void visit_overlap(void *arg, size_t line, struct st_str base, struct st_
         return;
     }
     begin_note(d);
-    (void)fprintf(stderr, "line %zu of ours: changed by both, kept both: ours: %s; theirs: %s\n",
-                  line, shown(a).text, shown(b).text);
+    (void)fprintf(stderr, "line %zu of ours: changed by both, kept both", line);
+    if (!d->may_have_secret)
+        (void)fprintf(stderr, ": ours: %s; theirs: %s", shown(a).text, shown(b).text);
+    (void)fputc('\n', stderr);
 }
 
 /* The report of --json goes to standard error: standard output belongs to Git's user. */
@@ -422,7 +425,8 @@ static bool merge_by_state(struct driver *d, int *status)
         st_files_set_caller(s, ST_CALLED_BY_GIT);
     if (s != NULL && d->c->arg_count > 4)
         code = strata_file_merge(s, d->path, texts, sizes, &merged, &size);
-    d->stays_local |= code == STRATA_DENIED;
+    d->may_have_secret = code == STRATA_DENIED;
+    d->stays_local |= d->may_have_secret;
     bool tracked = code == STRATA_OK; /* such a file has the form that all copies share */
     if (!tracked && has_view(d))
         code = merge_view(d, s);

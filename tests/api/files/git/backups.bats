@@ -198,3 +198,20 @@ titles_are() { # titles_are LIST
     git -C a reflog expire --expire=all --all
     titles_are "milk own rent"
 }
+
+@test "a pull while a file is on hold for a secret asks for a check, and never quotes the secret" {
+    share_notes
+    sed -i "/train/d; /plants/a - $TOKEN" a/notes.md
+    sed -i 's/Monday/Friday/; s/plants/roses/' b/notes.md
+    exchange
+    backup b
+    backup a --no-rebase 2>said
+    has "$(cat said)" 'kept both'
+    hasnt "$(cat said)" "${TOKEN:0:12}"
+
+    sed -i "/$TOKEN/d" a/notes.md
+    exchange
+    asks_about a notes.md
+    strata -C a track notes.md
+    nobody_asks
+}
