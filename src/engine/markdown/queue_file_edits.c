@@ -296,7 +296,9 @@ static void apply_state(struct file_comparison *c, const struct st_file_task *ta
     bool reopens = is_finished(was) && !is_finished(is);
     bool ends_hold = !st_str_equal(was, is) && st_task_state_of(is) == ST_TASK_OPEN;
     if ((reopens || ends_hold) && c->f->marker_count == 0) {
-        c->ignored++;
+        /* A line without a box may give its state in a field. If that agrees, nothing is lost. */
+        struct st_str said = st_str_of(task->planned->item.state);
+        c->ignored += st_task_state_of(said) != st_task_state_of(was);
         line->box = before->box;
         line->state = before->state;
     }

@@ -20,6 +20,11 @@ int st_files_announce_service(strata *s)
     return st_files_find(s) ? st_file_lock_shared(service_lock(s).text) : -1;
 }
 
+bool st_files_has_service(const strata *s)
+{
+    return st_file_is_locked(service_lock(s).text);
+}
+
 static struct st_pathname waiting_file(const strata *s)
 {
     return st_path_in(s->files->home, "new-folders");
@@ -76,7 +81,7 @@ void st_new_folders_defer(strata *s, struct st_path_candidates *found, bool may_
     load_waiting(s, &before, &waiting);
 
     uint64_t now_ms = s->log.env->wall_ms(s->log.env->ctx);
-    bool is_watched = may_wait && found->count > 0 && st_file_is_locked(service_lock(s).text);
+    bool is_watched = may_wait && found->count > 0 && st_files_has_service(s);
     for (size_t i = 0; is_watched && i < found->count; i++) {
         struct st_path_candidate *c = &found->list[i];
         if (c->scope == ST_SCOPE_NONE || !st_path_is_directory(c->path))

@@ -13,6 +13,8 @@
 #include "api/files/rules/candidates.h"
 #include "api/internal/sync_service.h"
 
+/* Whether a service watches this worktree. */
+bool st_files_has_service(const strata *s);
 /* Under the lock, with the judged names of a scan. Each folder that has to wait loses its scope, and the next scan
  * finds it again. */
 void st_new_folders_defer(strata *s, struct st_path_candidates *found, bool may_wait);

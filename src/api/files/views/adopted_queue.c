@@ -8,6 +8,8 @@
 #include "api/files/views/adopted_queue.h"
 
 #include "api/files/git/directory_questions.h"
+#include "api/files/rules/new_folders.h"
+#include "api/files/views/adopted_replay.h"
 #include "api/files/views/adopted_tasks.h"
 #include "api/files/views/adopted_version.h"
 #include "api/files/views/view_missing.h"
@@ -244,8 +246,7 @@ static int add_tasks(struct st_queue_update *u, const struct st_new_tasks *new, 
     return STRATA_OK;
 }
 
-static int report(struct st_queue_update *u, const struct st_edits *edits, size_t changes,
-                  bool incomplete)
+static void report(struct st_queue_update *u, const struct st_edits *edits, size_t changes)
 {
     strata *s = u->s;
     s->files->result.taken_in += changes;
@@ -260,16 +261,24 @@ static int report(struct st_queue_update *u, const struct st_edits *edits, size_
     for (size_t i = 0; i < edits->below_count && i < ST_EDITS_NAMED_MAX; i++)
         st_lib_notice(s, "%s, line %u was not read: %s", u->e->path, edits->unread[i].line,
                       edits->unread[i].why);
+}
 
+/* `is_undone`: a task keeps what its author has certainly changed. */
+static int report_omission(struct st_queue_update *u, bool is_undone)
+{
     /* The author of a commit sees no note, so the caller opens a pending item. */
-    u->next->is_incomplete = incomplete && u->next->is_from_other_clone;
-    if (!incomplete || u->next->is_incomplete)
+    u->next->is_incomplete = u->next->is_from_other_clone;
+    if (u->next->is_incomplete)
         return STRATA_OK;
-    return put_aside(
-        u, st_buf_str(&u->saved),
-        u->base_name[0] == '\0'
-            ? "some lines differ from their tasks, which stay as the workspace has them"
-            : "some of the edit could not be applied");
+
+    const char *why = "some of the edit could not be applied";
+    if (u->base_name[0] == '\0')
+        why = "some lines differ from their tasks, which stay as the workspace has them";
+
+    /* A running service reads most edits first, and no author sees its notes either. */
+    if (is_undone && st_files_has_service(u->s))
+        return st_adopted_hold(u->s, u->e, st_buf_str(&u->saved), why);
+    return put_aside(u, st_buf_str(&u->saved), why);
 }
 
 static void count_adopted(const struct st_queue_update *u, size_t added)
@@ -329,7 +338,8 @@ static int record(struct st_queue_update *u)
         count_adopted(u, added);
     size_t applied = ops.count + ops.wish_count > refused ? edits.changes : 0;
     size_t omitted = refused + ops.unknown + edits.unknown + edits.below_count + new.differing;
-    return report(u, &edits, added + applied, omitted > 0);
+    report(u, &edits, added + applied);
+    return omitted > 0 ? report_omission(u, refused + edits.unknown > 0) : STRATA_OK;
 }
 
 /* --- an update -------------------------------------------------------------------------------- */

@@ -607,3 +607,28 @@ is_reported_once() {
     has "$(cat a/QUEUE.md)" cook
     cmp a/.git/index index
 }
+
+@test "if only a service sees that a line cannot reopen its task, a pending item says so" {
+    share_queue
+    strata -C a done 1 --agent ann
+    exchange
+    timeout 60 "$STRATA" -C a sync --watch auto >/dev/null 2>&1 3>&- &
+    service=$!
+    eventually compgen -G 'a/.git/strata/watch-*.lock'
+    put a/QUEUE.md '- [ ] call' '- [ ] rent'
+    eventually grep -q 'x.*call' a/QUEUE.md
+    kill $service
+    wait $service || true
+
+    asks_about a QUEUE.md
+    has "$(strata -C a pending --unseen)" 'could not be applied'
+}
+
+@test "a whole rewrite that gives finished tasks by a field is applied without a complaint" {
+    put a/QUEUE.md '## PR-1: call' '- Status: DONE' '## PR-2: rent' '- Status: TODO'
+    share_notes
+    put a/QUEUE.md '## PR-1: call' '- Status: DONE' '## PR-2: rent' '- Status: DONE'
+    try 0 -C a sync
+    hasnt "$stderr" 'could not be applied'
+    same "$(strata -C a list --all | grep -c done)" 2
+}
