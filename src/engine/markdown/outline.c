@@ -45,8 +45,7 @@ const struct st_outline_piece *st_outline_head_after(const struct st_outline_pie
     return head;
 }
 
-/* The head that counts for the id. */
-static const struct st_outline_piece *context_of(const struct st_outline_piece *p)
+const struct st_outline_piece *st_outline_context(const struct st_outline_piece *p)
 {
     bool is_below_title = p->head != NULL && p->head->rank == ST_OUTLINE_TITLE;
     return is_heading(p) && is_below_title ? NULL : p->head;
@@ -64,7 +63,7 @@ static void add_piece(struct st_outline *o, struct st_outline_piece p)
     if (p.head != NULL)
         p.heading = is_heading(p.head) ? p.head : p.head->heading;
 
-    const uint64_t both[] = {id_of(context_of(&p)), st_checksum(p.text.p, p.text.n)};
+    const uint64_t both[] = {id_of(st_outline_context(&p)), st_checksum(p.text.p, p.text.n)};
     p.id = st_checksum(both, sizeof both);
     o->list[o->count++] = p;
 }
@@ -110,7 +109,7 @@ static void add_headings(const struct st_outline_piece *heading, struct st_buf *
 {
     if (heading == NULL)
         return;
-    add_headings(context_of(heading), out);
+    add_headings(st_outline_context(heading), out);
     st_buf_add_line(out, heading->text);
 
     bool is_underlined = !st_text_starts(st_line_trim(heading->text), "#");

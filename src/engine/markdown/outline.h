@@ -33,6 +33,8 @@ struct st_outline {
 
 struct st_outline st_outline_of(struct st_str text, bool is_prose);
 void st_outline_release(struct st_outline *o);
+/* The head that counts for the id; NULL: none. */
+const struct st_outline_piece *st_outline_context(const struct st_outline_piece *p);
 /* The head that `p` would have if it followed `previous`. Both that and the result may be NULL. */
 const struct st_outline_piece *st_outline_head_after(const struct st_outline_piece *previous,
                                                      const struct st_outline_piece *p);

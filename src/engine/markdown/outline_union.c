@@ -19,30 +19,40 @@ struct uniting {
     struct st_map gaps;     /* by anchor and rank, plus one */
 };
 
+static struct placement *placement_of(const struct uniting *u, const struct st_outline_piece *p)
+{
+    return p != NULL ? &u->list[p - u->second.list] : NULL;
+}
+
+/* Of a piece of the first text, from 1; 0 for NULL. */
+static size_t number_of(const struct uniting *u, const struct st_outline_piece *p)
+{
+    return p != NULL ? (size_t)(p - u->first.list) + 1 : 0;
+}
+
 /* A line that the other text has moved is the same line. But a heading in another section is another heading. */
 static bool find_twins(struct uniting *u)
 {
-    enum { BY_ID, BY_TEXT };
-    struct st_map numbers = {0};
+    const size_t anywhere = SIZE_MAX;
+    struct st_map numbers = {0}; /* by the number of the context, and the text */
     for (size_t i = u->first.count; i-- > 0;) {
         const struct st_outline_piece *p = &u->first.list[i];
-        *st_map_at(&numbers, BY_ID, st_map_key(&p->id)) = i + 1;
-        *st_map_at(&numbers, BY_TEXT, st_line_trim(p->text)) = i + 1;
+        *st_map_at(&numbers, number_of(u, st_outline_context(p)), st_line_trim(p->text)) = i + 1;
+        *st_map_at(&numbers, anywhere, st_line_trim(p->text)) = i + 1;
     }
 
     for (size_t i = 0; i < u->second.count; i++) {
         const struct st_outline_piece *p = &u->second.list[i];
-        size_t number = st_map_get(&numbers, BY_ID, st_map_key(&p->id));
+        const struct placement *context = placement_of(u, st_outline_context(p));
+        const struct st_outline_piece *shared_context = context != NULL ? context->twin : NULL;
+        size_t number = 0;
+        if (context == NULL || shared_context != NULL)
+            number = st_map_get(&numbers, number_of(u, shared_context), st_line_trim(p->text));
         if (number == 0 && p->rank >= ST_OUTLINE_PARAGRAPH)
-            number = st_map_get(&numbers, BY_TEXT, st_line_trim(p->text));
+            number = st_map_get(&numbers, anywhere, st_line_trim(p->text));
         u->list[i] = (struct placement){p, .twin = number > 0 ? &u->first.list[number - 1] : NULL};
     }
     return st_map_release(&numbers);
-}
-
-static struct placement *placement_of(const struct uniting *u, const struct st_outline_piece *p)
-{
-    return p != NULL ? &u->list[p - u->second.list] : NULL;
 }
 
 static void choose_additions(struct uniting *u, const struct st_outline_union *texts)
@@ -80,7 +90,7 @@ static void place(struct uniting *u, struct placement *one)
 
     bool has_title = u->first.count > 0 && u->first.list[0].rank == ST_OUTLINE_TITLE;
     if (head != NULL)
-        one->anchor = (size_t)(head->twin - u->first.list) + 1;
+        one->anchor = number_of(u, head->twin);
     else if (has_title && one->piece->rank != ST_OUTLINE_TITLE)
         one->anchor = 1;
 

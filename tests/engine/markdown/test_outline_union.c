@@ -15,6 +15,7 @@ static const struct {
     {"", "- a\n", "- a\n"},
     {"- a\n- b\n", "- c\n- a\n- d\n", "- a\n- b\n- c\n- d\n"},
     {"## A\n- a\n\n## B\n- b\n", "## A\n- c\n\n## B\n- d\n", "## A\n- a\n- c\n\n## B\n- b\n- d\n"},
+    {"## A\n- a\n## B\n", "## A  \n- a \n- b\n", "## A\n- a\n- b\n## B\n"},
     /* The order of the sections differs, and one is new. */
     {"## A\n- a\n## B\n- b\n", "\n## C\n- c\n## B\n- d\n## A\n- e\n",
      "## A\n- a\n- e\n## B\n- b\n- d\n\n## C\n- c\n"},
