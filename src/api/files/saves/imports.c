@@ -200,6 +200,17 @@ static bool is_copy_of_settled(struct st_git_activity *a, const struct st_new_ch
     return false;
 }
 
+/* A deletion gets no receipt where the file is deleted already. If the records have a later commit that adds the
+ * file again, the deletion must not follow that. */
+static bool is_deletion_undone(const struct st_new_change *c)
+{
+    for (const struct st_new_change *later = c->next; c->is.to.n == 0 && later != NULL;
+         later = later->next)
+        if (later->state == ST_CHANGE_COVERED && later->is.to.n > 0 && descends_from(later, c))
+            return true;
+    return false;
+}
+
 /* Commits from before this worktree's first position may be many, and of a release without receipts. Such a release
  * has recorded each text that it pulled. So the newest known change stands for all that lead to it. */
 static void cover_old_changes(struct st_git_activity *a, struct st_tracked *t,
@@ -233,7 +244,8 @@ static int search_records(struct change_import *m)
     struct st_new_change *c = m->change;
     bool is_made_by_git =
         c->made_by != NULL && c->made_by->is_automatic && (c->is.is_merge || c->has_known_commit);
-    if (is_made_by_git || is_copy_of_settled(a, c) || history_has_change(m))
+    if (is_made_by_git || is_copy_of_settled(a, c) || is_deletion_undone(c) ||
+        history_has_change(m))
         cover(c);
 
     bool may_be_elsewhere =

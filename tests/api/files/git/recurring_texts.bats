@@ -364,3 +364,19 @@ send_mail() {
     done
     nobody_asks
 }
+
+@test "a deletion that a plain clone has reverted is not imported by the second pull" {
+    share_notes
+    rm a/notes.md
+    exchange
+    git -C web rm -q notes.md
+    publish web
+    git -C web revert --no-edit HEAD
+    git -C web push -q
+    for folder in b a; do
+        pull $folder
+        exchange
+        notes_have_gained
+    done
+    nobody_asks
+}
