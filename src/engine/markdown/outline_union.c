@@ -30,15 +30,13 @@ static size_t number_of(const struct uniting *u, const struct st_outline_piece *
     return p != NULL ? (size_t)(p - u->first.list) + 1 : 0;
 }
 
-/* A line that the other text has moved is the same line. But a heading in another section is another heading. */
+/* The twins that have the same context. */
 static bool find_twins(struct uniting *u)
 {
-    const size_t anywhere = SIZE_MAX;
     struct st_map numbers = {0}; /* by the number of the context, and the text */
     for (size_t i = u->first.count; i-- > 0;) {
         const struct st_outline_piece *p = &u->first.list[i];
         *st_map_at(&numbers, number_of(u, st_outline_context(p)), st_line_trim(p->text)) = i + 1;
-        *st_map_at(&numbers, anywhere, st_line_trim(p->text)) = i + 1;
     }
 
     for (size_t i = 0; i < u->second.count; i++) {
@@ -48,11 +46,40 @@ static bool find_twins(struct uniting *u)
         size_t number = 0;
         if (context == NULL || shared_context != NULL)
             number = st_map_get(&numbers, number_of(u, shared_context), st_line_trim(p->text));
-        if (number == 0 && p->rank >= ST_OUTLINE_PARAGRAPH)
-            number = st_map_get(&numbers, anywhere, st_line_trim(p->text));
         u->list[i] = (struct placement){p, .twin = number > 0 ? &u->first.list[number - 1] : NULL};
     }
     return st_map_release(&numbers);
+}
+
+static bool can_move(const struct st_outline_piece *p)
+{
+    return p->rank >= ST_OUTLINE_PARAGRAPH && p->head == p->heading;
+}
+
+/* If each text has a line only in another section, one of them has moved it. Any other equal line is a repetition. */
+static bool find_equal_lines(struct uniting *u)
+{
+    enum { IS_TWIN, UNPAIRED, ANY };
+    struct st_map known = {0};
+    for (size_t i = 0; i < u->second.count; i++)
+        if (u->list[i].twin != NULL)
+            *st_map_at(&known, IS_TWIN, st_line_trim(u->list[i].twin->text)) = true;
+
+    for (size_t i = u->first.count; i-- > 0;) {
+        struct st_str text = st_line_trim(u->first.list[i].text);
+        *st_map_at(&known, ANY, text) = true;
+        if (can_move(&u->first.list[i]) && st_map_get(&known, IS_TWIN, text) == 0)
+            *st_map_at(&known, UNPAIRED, text) = i + 1;
+    }
+
+    for (struct placement *one = u->list; one < u->list + u->second.count; one++) {
+        struct st_str text = st_line_trim(one->piece->text);
+        size_t moved = can_move(one->piece) ? st_map_get(&known, UNPAIRED, text) : 0;
+        if (one->twin == NULL && moved > 0)
+            one->twin = &u->first.list[moved - 1];
+        one->is_added = one->twin == NULL && st_map_get(&known, ANY, text) != 0;
+    }
+    return st_map_release(&known);
 }
 
 static void choose_additions(struct uniting *u, const struct st_outline_union *texts)
@@ -79,8 +106,38 @@ static size_t find_gap(const struct st_outline *first, size_t anchor,
     return gap;
 }
 
+static bool continues_paragraph(const struct st_outline_piece *previous,
+                                const struct st_outline_piece *p)
+{
+    bool follows_empty_line = p->source.p != p->text.p;
+    return previous->rank == ST_OUTLINE_PARAGRAPH && p->rank == previous->rank &&
+           !follows_empty_line;
+}
+
+/* A new line of a paragraph or a table goes to the end of that. */
+static void continue_paragraph(struct uniting *u, struct placement *one,
+                               const struct placement *previous)
+{
+    one->anchor = previous->anchor;
+    one->gap = previous->gap;
+    size_t end = number_of(u, previous->twin);
+    if (one->twin != NULL || end == 0)
+        return;
+
+    while (end < u->first.count &&
+           continues_paragraph(&u->first.list[end - 1], &u->first.list[end]))
+        end++;
+    one->anchor = end;
+    one->gap = end;
+}
+
 static void place(struct uniting *u, struct placement *one)
 {
+    if (one > u->list && continues_paragraph(one[-1].piece, one->piece)) {
+        continue_paragraph(u, one, one - 1);
+        return;
+    }
+
     const struct placement *head = placement_of(u, one->piece->head);
     if (head != NULL && head->twin == NULL) {
         one->anchor = head->anchor;
@@ -137,8 +194,8 @@ void st_outline_unite(const struct st_outline_union *texts, struct st_buf *out)
     struct uniting u = {.first = st_outline_of(texts->first, texts->is_prose),
                         .second = st_outline_of(texts->second, texts->is_prose)};
     u.list = calloc(u.second.count + 1, sizeof *u.list);
-    bool is_read =
-        u.first.list != NULL && u.second.list != NULL && u.list != NULL && find_twins(&u);
+    bool is_read = u.first.list != NULL && u.second.list != NULL && u.list != NULL &&
+                   find_twins(&u) && find_equal_lines(&u);
     if (is_read) {
         choose_additions(&u, texts);
         for (size_t i = 0; i < u.second.count; i++)

@@ -7,7 +7,7 @@
 struct st_outline_union {
     struct st_str first, second; /* each line ends with \n */
     bool is_prose;
-    /* Asked for each piece that only the second text has. An unwanted heading comes if a piece below it does. */
+    /* Asked for each piece whose text only the second has. An unwanted heading comes if a piece below it does. */
     bool (*is_wanted)(const void *arg, struct st_str piece);
     const void *arg;
 };
