@@ -113,8 +113,8 @@ static const struct file_wording {
     [ST_PROBLEM_GUESSED] =
         {"guessed",
          "an entry was dropped or came back, perhaps by mistake; check the file",
-         "The file is shared as usual. Strata could not tell which version a save or a commit "
-         "was made from. `strata pending --unseen` shows the lines.",
+         "The file is shared as usual. Strata could not apply all of an edit, or could not tell "
+         "which version it was made from. `strata pending --unseen` shows the lines.",
          false,
          {{"keep", "It is right now", "track", NULL}}},
     [ST_PROBLEM_UNREADABLE] =
@@ -128,8 +128,8 @@ static const struct file_wording {
     [ST_PROBLEM_TOO_LONG] =
         {"long",
          "too long since two memories were combined, so Claude Code does not load its end",
-         "Claude Code loads only the first 200 lines or 25 kB, and this machine's own lines are "
-         "last. Shorten the file, or ask Claude to do so; this item then ends.",
+         "Claude Code loads only the first 200 lines or 25 kB, and the combined file has "
+         "more. Shorten the file, or ask Claude to do so; this item then ends.",
          false,
          {{"keep", "Leave it as it is", "track", NULL}}},
 };

@@ -18,6 +18,10 @@
 #include "engine/markdown/view_renderings.h"
 #include "engine/store/log/redaction.h"
 
+#define UNDONE_EDIT                                                                                \
+    "some of the edit could not be applied, such as a tick of a claimed task, a cycle, or a "      \
+    "reopening without Strata's comment; compare it with `strata list --all`"
+
 static void update_end(struct st_queue_update *u)
 {
     st_view_call_end(&u->call);
@@ -277,7 +281,7 @@ static int report_omission(struct st_queue_update *u, bool is_undone)
 
     /* A running service reads most edits first, and no author sees its notes either. */
     if (is_undone && st_files_has_service(u->s))
-        return st_adopted_hold(u->s, u->e, st_buf_str(&u->saved), why);
+        return st_adopted_hold(u->s, u->e, st_buf_str(&u->saved), UNDONE_EDIT);
     return put_aside(u, st_buf_str(&u->saved), why);
 }
 
