@@ -20,8 +20,9 @@
     ".claude .codex .gemini .cursor .agents .openclaw .dreams .obsidian .vscode .idea .jj .cache " \
     ".venv .tox .terraform *-shm .*_cache .DS_Store .*.sw* .#* *.tmp"
 
-/* While such a file is empty, it only serves a lock, or takes the output of the command. Any other may be a flag. */
-#define NAMES_WITHOUT_STATE "*lock *.lck *.log *.out *.err *-wal *-journal"
+/* While such a file is empty, it is a lock or a placeholder, or takes the command's output. Any other may be a flag. */
+#define NAMES_WITHOUT_STATE                                                                        \
+    "*lock *lockfile *.lck *mutex .*keep .nojekyll *.log *.out *.err *-wal *-journal"
 
 struct local_search {
     strata *s;

@@ -5,4 +5,5 @@ library_sources += files(
   'grants.c',
   'local_changes.c',
   'own_copies.c',
+  'redirections.c',
 )

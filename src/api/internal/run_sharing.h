@@ -9,8 +9,6 @@
 bool st_file_is_code(strata *s, const char *path);
 /* Whether this worktree tracks the file, and has shared or received a text of it. */
 bool st_file_is_shared(strata *s, const char *path);
-/* The same for a user's path, which may be outside the worktree. */
-bool st_given_file_is_shared(strata *s, const char *given);
 /* Whether the main worktree has ever tracked a file. */
 bool st_files_are_tracked(const strata *s);
 /* For a task's worktree: appends a line with the file's path for each edit that was recorded there. */

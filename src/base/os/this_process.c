@@ -109,36 +109,37 @@ void st_streams_open(void)
         (void)setvbuf(stdout, buffer, _IOFBF, sizeof buffer);
 }
 
-static bool read_descriptor_path(int fd, char out[ST_PATH_SIZE])
-{
-#ifdef __APPLE__
-    return fcntl(fd, F_GETPATH, out) == 0;
-#else
-    return st_link_read(st_path_in("/proc/self/fd", "%d", fd).text, out);
-#endif
-}
-
-struct st_pathname st_stream_reopenable_path(int fd)
+struct st_pathname st_input_path(void)
 {
     struct stat info;
-    int flags = fcntl(fd, F_GETFL);
-    if (flags < 0 || fstat(fd, &info) != 0 || !S_ISREG(info.st_mode))
+    struct st_pathname path;
+    if (fstat(STDIN_FILENO, &info) != 0 || !S_ISREG(info.st_mode) || info.st_nlink == 0)
         return (struct st_pathname){""};
 
-    struct st_pathname path;
-    bool appends = (flags & O_APPEND) != 0;
-    bool is_unread = (flags & O_ACCMODE) == O_RDONLY && lseek(fd, 0, SEEK_CUR) == 0;
-    bool is_found = (appends || is_unread) && read_descriptor_path(fd, path.text);
+#ifdef __APPLE__
+    bool is_found = fcntl(STDIN_FILENO, F_GETPATH, path.text) == 0;
+#else
+    bool is_found = st_link_read("/proc/self/fd/0", path.text);
+#endif
     return is_found ? path : (struct st_pathname){""};
 }
 
-void st_stream_reopen(int fd, const char *path)
+bool st_stream_has_file(int fd, const char *path)
 {
-    struct stat was, is;
-    if (fstat(fd, &was) != 0 || stat(path, &is) != 0 || was.st_ino == is.st_ino)
-        return;
+    struct stat opened, named;
+    return fstat(fd, &opened) == 0 && stat(path, &named) == 0 && opened.st_dev == named.st_dev &&
+           opened.st_ino == named.st_ino;
+}
 
-    int opened = open(path, (fcntl(fd, F_GETFL) & (O_ACCMODE | O_APPEND)) | O_CLOEXEC);
+bool st_stream_appends(int fd)
+{
+    int flags = fcntl(fd, F_GETFL);
+    return flags >= 0 && (flags & O_APPEND) != 0;
+}
+
+void st_stream_append_to(int fd, const char *path)
+{
+    int opened = open(path, O_WRONLY | O_APPEND | O_CLOEXEC);
     if (opened >= 0)
         (void)dup2(opened, fd);
     st_fd_close(&opened);

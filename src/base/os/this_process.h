@@ -23,11 +23,12 @@ bool st_environment_set(const char *name, const char *value);
 
 /* Opens the standard streams that the caller left closed. */
 void st_streams_open(void);
-/* The absolute path of a standard stream's file, if a new descriptor would do the same: the stream appends, or
- * stands at the start and only reads. Otherwise "". */
-struct st_pathname st_stream_reopenable_path(int fd);
-/* If another file has that path by now, the stream uses it instead. After an error, the stream stays as it is. */
-void st_stream_reopen(int fd, const char *path);
+/* The absolute path of standard input, if that is a regular file with a name. Otherwise "". */
+struct st_pathname st_input_path(void);
+bool st_stream_has_file(int fd, const char *path);
+bool st_stream_appends(int fd);
+/* The file must exist. After an error, the stream stays as it is. */
+void st_stream_append_to(int fd, const char *path);
 /* Closes all descriptors but the standard streams. */
 void st_close_other_files(void);
 bool st_is_terminal(FILE *stream);

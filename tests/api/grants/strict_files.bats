@@ -37,7 +37,7 @@ load ../../support/clock
     begin
     strata -C a track --except .last-id
     gives "" locked a 'mkdir .scratch .claude; for file in jobs.db .last-id .scratch/x .claude/x .n.md.swp; do
-        echo 2 >$file; done; : >.lock' --strict-files
+        echo 2 >$file; done; : >.lock; : >.gitkeep' --strict-files
 }
 
 @test "--strict-files: a change that cannot follow fails both holders, until it has followed" {
@@ -144,17 +144,24 @@ load ../../support/clock
     same "$(paste -sd' ' a/count.txt)" '0 1 2 3 4'
 }
 
-@test "a command that reads a shared file by redirection gets the previous holder's text" {
+@test "so do two commands that inherit one such redirection" {
+    put a/ids.log 0
     begin
-    gives 1 locked a "$COUNT"
-    gives 1 locked b cat --strict-files <b/count.txt
-    gives 2 locked b "$COUNT"
-    gives 2 strata -C a once --key read -- cat <a/count.txt
+    next='echo $(($(tail -1 ids.log) + 1))'
+    for folder in a b a; do
+        { locked $folder "$next" --strict-files && locked $folder "$next" --strict-files; } >>$folder/ids.log
+    done
+    same "$(paste -sd' ' a/ids.log)" '0 1 2 3 4 5 6'
 }
 
-@test "an input that the caller has begun to read keeps its position" {
+@test "a standard input that the previous holder has changed or deleted is named" {
     begin
-    locked b 'seq 3 >count.txt'
-    locked a 'echo 4 >>count.txt'
-    { read -r _ && gives $'2\n3' locked b cat; } <b/count.txt
+    gives 0 locked b cat --strict-files <b/count.txt
+    gives 1 locked a "$COUNT"
+    run -116 --separate-stderr locked b cat --strict-files <b/count.txt
+    has "$stderr" 'the standard input did not follow: count.txt'
+
+    locked b 'rm count.txt; echo x >other.txt'
+    run -0 --separate-stderr strata -C a once --key read -- cat <a/count.txt
+    has "$stderr" 'the standard input did not follow: count.txt'
 }

@@ -82,24 +82,38 @@ int st_displaced_read(strata *s, const char *path, const char *name, bool in_pla
     return text->failed ? st_lib_no_memory(s) : STRATA_OK;
 }
 
+static bool read_note(const strata *s, struct st_displaced *d, struct st_file_stamp *was)
+{
+    char line[ST_PATH_SIZE], in_place = '0';
+    (void)st_file_head(st_displaced_name(s, d->inode, ".read").text, line, sizeof line);
+    int count = sscanf(line, "%" SCNu64 " %" SCNd64 " %c\t%4095[^\n]", &was->size, &was->mtime_ns,
+                       &in_place, d->path);
+    d->in_place = in_place == '1';
+    return count == 4;
+}
+
+bool st_displaced_find(const strata *s, uint64_t inode, struct st_displaced *out)
+{
+    *out = (struct st_displaced){.inode = inode};
+    return read_note(s, out, &(struct st_file_stamp){0});
+}
+
 static int look_at(void *arg, const char *name)
 {
     struct survey *v = arg;
-    char *end, line[ST_PATH_SIZE], in_place = '0';
+    char *end;
     struct st_displaced d = {.inode = strtoull(name, &end, 10)};
     if (*end != '\0')
         return 0;
     struct st_pathname file = st_displaced_name(v->s, d.inode, "");
     enum st_writers writers = st_file_writers(file.text); /* first: a writer may write and close */
     struct st_file_stamp was = {0}, is = st_file_stamp_follow(file.text);
-    (void)st_file_head(st_displaced_name(v->s, d.inode, ".read").text, line, sizeof line);
-    bool noted = sscanf(line, "%" SCNu64 " %" SCNd64 " %c\t%4095[^\n]", &was.size, &was.mtime_ns,
-                        &in_place, d.path) == 4;
+    bool noted = read_note(v->s, &d, &was);
     bool idle = st_clock_ns(ST_CLOCK_WALL) - is.ctime_ns > PAUSE_NS_MAX;
     d.mtime_ns = is.mtime_ns;
     d.is_open = writers == ST_WRITERS_SOME;
     d.changed = noted && (is.size != was.size || is.mtime_ns != was.mtime_ns);
-    d.in_place = in_place == '1' || d.changed;
+    d.in_place |= d.changed;
     d.over = !noted || is.inode != d.inode || writers == ST_WRITERS_NONE ||
              (writers == ST_WRITERS_UNKNOWN && idle);
     st_buf_add_str(&v->found, (struct st_str){(const char *)&d, sizeof d});

@@ -127,10 +127,3 @@ bool st_file_is_shared(strata *s, const char *path)
     const struct st_file_entry *e = st_files_list(s) == STRATA_OK ? st_files_entry(s, path) : NULL;
     return e != NULL && e->kind == ST_ENTRY_FILE && e->content != 0;
 }
-
-bool st_given_file_is_shared(strata *s, const char *given)
-{
-    char path[ST_PATH_SIZE];
-    return st_files_are_tracked(s) && st_files_find(s) &&
-           st_files_relative(s, given, path) == STRATA_OK && st_file_is_shared(s, path);
-}

@@ -1,8 +1,8 @@
 /* cmd_lock.c - `lock NAME -- COMMAND`: the lock is held and renewed while the command lives. */
 #include "api/internal/front_files.h"
 #include "api/internal/remote_ledger.h"
+#include "base/os/this_process.h"
 #include "frontends/cli/common/cli.h"
-#include "frontends/cli/coordination/redirections.h"
 #include "runner/host/child.h"
 
 #include <inttypes.h>
@@ -120,9 +120,7 @@ static int cmd_lock(struct cli *c)
         return cli_usage(c, "the command to run is missing: strata lock NAME -- COMMAND; or did "
                             "you mean `strata lock list`?");
     cli_refuse_program(c, c->args[1], child_check(cli_host(c), c->args[1]));
-
-    struct redirections redirections;
-    redirections_note(&redirections);
+    struct st_pathname input = st_input_path();
     if (cli_open(c) != 0)
         return c->status;
     if (cli_given(c, &opt_strict_files) && c->s == NULL)
@@ -137,8 +135,10 @@ static int cmd_lock(struct cli *c)
     int code = reach_run_begin(c->s, &run, &run_fd);
     if (code == STRATA_OK)
         code = reach_lock_acquire(c->s, c->args[0], ttl_ms, cli_ms(c, &opt_wait, 0), run, &lock);
-    if (code == STRATA_OK)
-        redirections_renew(c, &redirections);
+    if (code == STRATA_OK) {
+        st_grants_follow_redirections(c->s, input.text);
+        cli_notices(c);
+    }
     int status = code == STRATA_OK ? run_locked(c, &lock, ttl_ms, run_fd) : cli_fail(c, code);
     if (run_fd >= 0)
         strata_run_end(c->s, run, run_fd);

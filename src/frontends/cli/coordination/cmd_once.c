@@ -12,6 +12,7 @@
 #include "actions/output/evidence.h"
 #include "actions/output/once_advice.h"
 #include "actions/remote/remote_settings.h"
+#include "api/internal/front_files.h"
 #include "api/internal/git_remotes.h"
 #include "api/internal/giving_up.h"
 #include "api/internal/ledger_home.h"
@@ -20,7 +21,6 @@
 #include "base/util/alloc.h"
 #include "engine/privacy/secret_formats.h"
 #include "frontends/cli/common/typed_numbers.h"
-#include "frontends/cli/coordination/redirections.h"
 #include "runner/host/child.h"
 
 #include <inttypes.h>
@@ -102,9 +102,9 @@ struct once {
 
     /* Of our own run. */
     uint64_t token;
-    struct child_term term; /* only with a server */
-    bool came_late;         /* the term was over when the grant arrived */
-    struct redirections redirections;
+    struct child_term term;   /* only with a server */
+    bool came_late;           /* the term was over when the grant arrived */
+    struct st_pathname input; /* see st_input_path() */
 };
 
 /* --- arguments -------------------------------------------------------------------------------- */
@@ -438,7 +438,8 @@ static int run(struct once *o, uint64_t token, int executor, uint64_t left_ms)
     else if (st_lib_is_slow(o->c->s))
         watch_presence(o, &child);
 
-    redirections_renew(o->c, &o->redirections);
+    st_grants_follow_redirections(o->c->s, o->input.text);
+    cli_notices(o->c);
     end_if_asked(o, token, executor);
     st_attempt_will_start(o->c->s);
     bool succeeded = child_run(cli_host(o->c), &child);
@@ -641,7 +642,7 @@ static int once(struct cli *c, const char *budget, uint64_t amount)
     if (error != 0)
         cli_refuse(c, STRATA_USAGE, "nothing was recorded", "cannot run %s: %s", c->args[0],
                    strerror(error));
-    redirections_note(&o.redirections);
+    o.input = st_input_path();
     if (cli_open(c) != 0)
         return c->status;
 

@@ -4,5 +4,4 @@ program_sources += files(
   'cmd_log_ops.c',
   'cmd_once.c',
   'operator_check.c',
-  'redirections.c',
 )
