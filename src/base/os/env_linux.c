@@ -274,6 +274,11 @@ void st_os_process_name(const char *name)
     prctl(PR_SET_NAME, name);
 }
 
+bool st_descriptor_path(int fd, char out[ST_PATH_SIZE])
+{
+    return st_link_read(st_path_in("/proc/self/fd", "%d", fd).text, out);
+}
+
 /* Without /proc, it takes the path that started the program. */
 bool st_program_path(char out[ST_PATH_SIZE])
 {

@@ -190,6 +190,12 @@ void st_os_process_name(const char *name)
     (void)name;
 }
 
+/* fcntl(2), F_GETPATH: "Get the path of the file descriptor". The buffer must hold MAXPATHLEN bytes. */
+bool st_descriptor_path(int fd, char out[ST_PATH_SIZE])
+{
+    return fcntl(fd, F_GETPATH, out) == 0;
+}
+
 /* dyld(3): "_NSGetExecutablePath() copies the path of the main executable into the buffer buf." */
 bool st_program_path(char out[ST_PATH_SIZE])
 {

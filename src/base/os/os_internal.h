@@ -110,4 +110,7 @@ extern void (*const st_os_end_with_parent)(int signal_number);
 void st_os_futex_wait(void *ctx, uint32_t *word, uint32_t expected, uint64_t timeout_ns);
 void st_os_futex_wake_all(void *ctx, uint32_t *word);
 
+/* The absolute path under which the file was opened, or to which it has moved since. */
+bool st_descriptor_path(int fd, char out[ST_PATH_SIZE]);
+
 #endif

@@ -115,13 +115,7 @@ struct st_pathname st_input_path(void)
     struct st_pathname path;
     if (fstat(STDIN_FILENO, &info) != 0 || !S_ISREG(info.st_mode) || info.st_nlink == 0)
         return (struct st_pathname){""};
-
-#ifdef __APPLE__
-    bool is_found = fcntl(STDIN_FILENO, F_GETPATH, path.text) == 0;
-#else
-    bool is_found = st_link_read("/proc/self/fd/0", path.text);
-#endif
-    return is_found ? path : (struct st_pathname){""};
+    return st_descriptor_path(STDIN_FILENO, path.text) ? path : (struct st_pathname){""};
 }
 
 bool st_stream_has_file(int fd, const char *path)
