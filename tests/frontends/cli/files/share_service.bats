@@ -103,7 +103,10 @@ begin() {
     mv away hub
     patiently warnings_are ""
     patiently grep -q "syncing again" "$HOME/unit.log"
-    same "$(grep -c "git fetch failed" "$HOME/unit.log")" 1
+
+    # The outage may begin between a fetch and its push. No failure is logged twice.
+    failures=$(grep -oE "git (fetch|push) failed" "$HOME/unit.log")
+    same "$(sort <<<"$failures" | uniq -d)" ""
     hasnt "$(cat "$HOME/unit.log")" hint:
 }
 
