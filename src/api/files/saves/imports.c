@@ -204,8 +204,10 @@ static bool is_copy_of_settled(struct st_git_activity *a, const struct st_new_ch
  * file again, the deletion must not follow that. */
 static bool is_deletion_undone(const struct st_new_change *c)
 {
-    for (const struct st_new_change *later = c->next; c->is.to.n == 0 && later != NULL;
-         later = later->next)
+    if (c->is.to.n > 0)
+        return false;
+
+    for (const struct st_new_change *later = c->next; later != NULL; later = later->next)
         if (later->state == ST_CHANGE_COVERED && later->is.to.n > 0 && descends_from(later, c))
             return true;
     return false;

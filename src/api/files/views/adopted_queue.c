@@ -267,7 +267,7 @@ static void report(struct st_queue_update *u, const struct st_edits *edits, size
                       edits->unread[i].why);
 }
 
-/* `is_undone`: a task keeps what its author has certainly changed. */
+/* `is_undone`: the author has certainly changed a task, and that change is refused. */
 static int report_omission(struct st_queue_update *u, bool is_undone)
 {
     /* The author of a commit sees no note, so the caller opens a pending item. */
@@ -275,13 +275,13 @@ static int report_omission(struct st_queue_update *u, bool is_undone)
     if (u->next->is_incomplete)
         return STRATA_OK;
 
-    const char *why = "some of the edit could not be applied";
-    if (u->base_name[0] == '\0')
-        why = "some lines differ from their tasks, which stay as the workspace has them";
-
     /* A running service reads most edits first, and no author sees its notes either. */
     if (is_undone && st_files_has_service(u->s))
         return st_adopted_hold(u->s, u->e, st_buf_str(&u->saved), UNDONE_EDIT);
+
+    const char *why = "some of the edit could not be applied";
+    if (u->base_name[0] == '\0')
+        why = "some lines differ from their tasks, which stay as the workspace has them";
     return put_aside(u, st_buf_str(&u->saved), why);
 }
 
