@@ -716,7 +716,8 @@ class Session(unittest.TestCase):
         self.assertIn("65536", result["content"][0]["text"])
         with open(f"/proc/{s.process.pid}/status", encoding="ascii") as f:
             peak = next(int(line.split()[1]) for line in f if line.startswith("VmHWM"))
-        self.assertLess(peak, 64 * 1024)
+        if not os.environ.get("STRATA_SANITIZE"):  # a sanitizer takes four times the program's memory for itself
+            self.assertLess(peak, 64 * 1024)
 
     def test_half_a_message_and_the_end(self):
         s = self.start()
