@@ -8,6 +8,7 @@
 #include "api/grants/file_warning.h"
 #include "api/grants/local_changes.h"
 #include "api/grants/own_copies.h"
+#include "api/grants/pulled_files.h"
 #include "api/replicas/replicas.h"
 #include "base/os/trace.h"
 #include "engine/strong/ledger/ledger_notes.h"
@@ -77,6 +78,15 @@ static void warn_of_local_changes(struct st_grant_step *step, uint64_t granted_m
                          "run `strata track --except PATH`");
 }
 
+static void warn_of_pulled_files(struct st_grant_step *step)
+{
+    struct st_file_warning warning = {0};
+    st_pulled_files_add_removed(step->s, &warning);
+    st_file_warning_give(&warning, step->caller, LEAD,
+                         "other machines get them with their next pull; commit and push the "
+                         "removal, and next time pull before you take the lock");
+}
+
 void st_release_record_edits(struct st_grant_step *step, uint64_t granted_ms)
 {
     strata *s = step->s;
@@ -109,6 +119,8 @@ void st_release_record_edits(struct st_grant_step *step, uint64_t granted_ms)
     /* With a local ledger, the next holder is on this machine. */
     if (step->is_turn && granted_ms != 0 && st_ledger_is_shared(step->caller->ledger))
         warn_of_local_changes(step, granted_ms);
+    if (step->is_turn)
+        warn_of_pulled_files(step);
 }
 
 /* --- naming the records ----------------------------------------------------------------------- */

@@ -5,5 +5,6 @@ library_sources += files(
   'grants.c',
   'local_changes.c',
   'own_copies.c',
+  'pulled_files.c',
   'redirections.c',
 )

@@ -165,3 +165,21 @@ load ../../support/clock
     run -0 --separate-stderr strata -C a once --key read -- cat <a/count.txt
     has "$stderr" 'the standard input did not follow: count.txt'
 }
+
+@test "a job hears that it has pulled and removed a file that was never shared" {
+    put a/old.md 'shared before'
+    begin
+    git -C a commit -qm one && git -C a push -q origin HEAD:main
+    job j --ephemeral
+    try 0 share --yes
+    cd "$TOP"
+    git clone -q -b main hub web
+    put web/order.md 'one kettle'
+    put web/.local 'never shared'
+    git -C web add -A && git -C web commit -qm order && git -C web push -q
+
+    run -113 --separate-stderr locked j 'git pull -q --no-rebase origin main && rm order.md old.md .local' --strict-files
+    has "$stderr" "did not follow the release: order.md (removed before it was shared);"
+
+    gives "" locked j 'git commit -qam handled && git push -q origin HEAD:main' --strict-files
+}
