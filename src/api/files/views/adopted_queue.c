@@ -9,6 +9,7 @@
 
 #include "api/files/git/directory_questions.h"
 #include "api/files/rules/new_folders.h"
+#include "api/files/views/adopted_hidden_edits.h"
 #include "api/files/views/adopted_replay.h"
 #include "api/files/views/adopted_tasks.h"
 #include "api/files/views/adopted_version.h"
@@ -17,6 +18,8 @@
 #include "api/files/views/views.h"
 #include "engine/markdown/view_renderings.h"
 #include "engine/store/log/redaction.h"
+
+#include <stdio.h>
 
 #define UNDONE_EDIT                                                                                \
     "some of the edit could not be applied, such as a tick of a claimed task, a cycle, or a "      \
@@ -157,23 +160,31 @@ static void report_unread(struct st_queue_update *u)
 
 /* The boxes below a heading such as "PR-7: title" are that task's checklist. An author who appends
  * one to the file may mean a task of its own. */
-static void report_appended_box(struct st_queue_update *u)
+static int report_appended_box(struct st_queue_update *u)
 {
     const struct st_md *md = &u->file.plan.md;
     if (md->count == 0 || u->next->adoption != NULL)
-        return;
+        return STRATA_OK;
     const struct st_md_line *last = &md->lines[md->count - 1];
     const struct st_file_line *line = &u->file.lines[last->number - 1];
     bool is_box = line->part == ST_PART_NOTE && st_text_starts(line->text, "- [ ] ");
     if (!is_box || u->file.tasks[line->task - 1].fate != ST_FATE_KNOWN ||
         memmem(u->base->text.p, u->base->text.n, line->text.p, line->text.n) != NULL)
-        return;
+        return STRATA_OK;
 
+    char note[256];
     struct st_str number = u->file.tasks[line->task - 1].number;
-    st_lib_notice(u->s,
-                  "%s, line %u is in the checklist of task %.*s; for a task of its own, write "
-                  "`## [ ] title`",
-                  u->e->path, last->number, (int)number.n, number.p);
+    snprintf(
+        note, sizeof note,
+        "line %u is in the checklist of task %.*s; for a task of its own, write `## [ ] title`",
+        last->number, (int)number.n, number.p);
+
+    /* A running service reads most edits first, and no author sees its notes. */
+    if (st_files_has_service(u->s))
+        return st_adopted_hold(u->s, u->e, st_buf_str(&u->saved), note);
+
+    st_lib_notice(u->s, "%s, %s", u->e->path, note);
+    return STRATA_OK;
 }
 
 /* `echo >>` puts a line below the last heading, whatever that says. */
@@ -324,11 +335,12 @@ static int record(struct st_queue_update *u)
     if (new.awaited > 0)
         return await_records(u, new.awaited);
     report_unread(u);
-    report_appended_box(u);
     report_appended_state(u, &new);
+    code = report_appended_box(u);
 
     size_t added = 0, refused = 0;
-    code = add_tasks(u, &new, &added);
+    if (code == STRATA_OK)
+        code = add_tasks(u, &new, &added);
     if (code == STRATA_OK && edits.held_count > 0)
         code = st_view_missing_ask(s, u->e, &edits);
     if (code == STRATA_OK && edits.held_count > 0)
@@ -367,7 +379,11 @@ static int update_unedited(struct st_queue_update *u, struct st_str in_file, boo
         return code;
 
     bool stays = (u->e->view.committed && !forced) || st_adopted_is_same_text(text, u->latest.text);
-    return is_in_file && stays ? STRATA_OK : name_next(u, text);
+    if (is_in_file && stays)
+        return STRATA_OK;
+
+    code = st_adopted_report_hidden_edit(u, &u->latest.file, u->latest.text);
+    return code == STRATA_OK ? name_next(u, text) : code;
 }
 
 static bool has_zeros(struct st_str text)
@@ -401,6 +417,8 @@ static int update_edited(struct st_queue_update *u)
 
     struct st_str text;
     code = st_adopted_write_edited(u, &text);
+    if (code == STRATA_OK)
+        code = st_adopted_report_hidden_edit(u, &u->file, st_buf_str(&u->saved));
     return code == STRATA_OK ? name_next(u, text) : code;
 }
 

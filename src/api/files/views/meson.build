@@ -1,5 +1,6 @@
 library_sources += files(
   'adopted_board.c',
+  'adopted_hidden_edits.c',
   'adopted_kept_side.c',
   'adopted_layout.c',
   'adopted_line_keys.c',

@@ -152,6 +152,18 @@ enum st_code st_folds_context_of(struct st_log *log, struct st_dot dot, uint64_t
     return code == ST_OK ? st_folds_expand(log, v) : code;
 }
 
+enum st_code st_folds_context_of_record(struct st_log *log, struct st_dot dot, struct st_vector *v)
+{
+    char dir[ST_PATH_SIZE];
+    uint64_t segment = 0;
+    enum st_code code = st_writer_path(&log->fault, dir, log->dir, dot.writer);
+    if (code == ST_OK)
+        code = st_segment_find(log->env, dir, dot.counter, &segment, &log->fault);
+    if (code != ST_OK)
+        return code;
+    return segment != 0 ? st_folds_context_of(log, dot, segment, v) : ST_NOT_FOUND;
+}
+
 void st_folds_expand_readable(struct st_log *log, struct st_vector *v)
 {
     struct st_fault before = log->fault;

@@ -31,6 +31,8 @@ void st_folds_expand_readable(struct st_log *log, struct st_vector *v);
 /* Joins the expanded context of any writer's record into *v. Reads its segment up to the record. */
 enum st_code st_folds_context_of(struct st_log *log, struct st_dot dot, uint64_t segment,
                                  struct st_vector *v);
+/* The same without the segment. ST_NOT_FOUND: the record is archived. */
+enum st_code st_folds_context_of_record(struct st_log *log, struct st_dot dot, struct st_vector *v);
 
 /* Removes the entries that the folds in *v name. `own` is going to write *v. */
 void st_folds_drop_implied(struct st_log *log, struct st_writer own, struct st_vector *v);

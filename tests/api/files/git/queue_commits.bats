@@ -632,3 +632,67 @@ is_reported_once() {
     hasnt "$stderr" 'could not be applied'
     same "$(strata -C a list --all | grep -c done)" 2
 }
+
+@test "a deletion that hides a concurrent edit of its task lists the file where the edit was made" {
+    put a/QUEUE.md '- [ ] call' '- [ ] rent' '- [x] shop' '- [ ] walk' '- [ ] stay'
+    share_notes
+    sed -i 's/call/call Ida/; /rent\|shop/a\  - before Friday' b/QUEUE.md
+    sed -i '/call\|rent\|shop\|walk/d' a/QUEUE.md
+    exchange
+
+    same "$(strata -C a pending)" "nothing is pending"
+    asks_about b QUEUE.md
+    has "$(strata -C b pending --unseen)" 'cancelled tasks (1, 2, 3) before'
+    strata -C b reopen 2
+    strata -C b track QUEUE.md
+    exchange
+    has "$(cat a/QUEUE.md)" rent
+    has "$(strata -C a show 2)" 'before Friday'
+    nobody_asks
+}
+
+@test "so it does if the deleting machine was offline, and an edit from a stale text stays visible" {
+    put a/QUEUE.md '- [ ] call' '- [ ] rent' '- [ ] stay'
+    share_notes
+    sed -i /call/d a/QUEUE.md
+    strata -C a list
+    sed -i 's/call/call Ida/' b/QUEUE.md
+    strata -C b sync
+    exchange
+    has "$(strata -C b pending --unseen)" 'cancelled tasks (1) before'
+
+    cp b/QUEUE.md draft
+    sed -i /rent/d a/QUEUE.md
+    exchange
+    sed 's/rent/rent a van/' draft >b/QUEUE.md
+    strata -C b sync
+    exchange
+    has "$(cat a/QUEUE.md)" '[-] [seq:2] rent a van'
+}
+
+@test "the deletion of a task whose edit has arrived needs no answer" {
+    put a/QUEUE.md '- [ ] call' '- [ ] rent' '- [ ] stay'
+    share_notes
+    sed -i 's/call/call Ida/; /rent/a\  - before Friday' b/QUEUE.md
+    echo '- [ ] shop' >>b/QUEUE.md
+    exchange
+    sed -i '/call\|rent\|Friday\|shop/d' a/QUEUE.md
+    exchange
+    tasks_are "call cancelled,rent cancelled,shop cancelled,stay ready"
+    nobody_asks
+}
+
+@test "beside a service, a pending item says that an appended box has joined the last task" {
+    put a/QUEUE.md '## PR-1: call' '- Status: TODO' '## PR-2: rent' '- Status: DONE'
+    share_notes
+    timeout 60 "$STRATA" -C a sync --watch auto >service.log 2>&1 3>&- &
+    service=$!
+    eventually compgen -G 'a/.git/strata/watch-*.lock'
+    echo '- [ ] shop' >>a/QUEUE.md
+    eventually grep -q checklist service.log
+    kill $service
+    wait $service || true
+
+    asks_about a QUEUE.md
+    has "$(strata -C a pending --unseen)" 'is in the checklist of task 2'
+}
