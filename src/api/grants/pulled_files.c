@@ -1,22 +1,39 @@
 /* pulled_files.c - see pulled_files.h. */
 #include "api/grants/pulled_files.h"
 
+#include "api/files/git/activity.h"
 #include "api/files/git/directory_questions.h"
 #include "api/files/rules/candidates.h"
 #include "api/files/versions/presence.h"
 
-static bool shares_directory(const strata *s)
+/* Appends the files that pulls have added since the job began, and that the remote's branch still has. */
+static void list_pulled(strata *s, struct st_buf *paths)
 {
-    const struct st_file_list *r = &s->files->registry;
-    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
-        if (e->kind == ST_ENTRY_RULE && e->scope == ST_SCOPE_DIRECTORY)
-            return true;
-    return false;
+    struct st_git_position position;
+    st_git_position_load(s, &position);
+    if (position.first_head[0] == '\0' || strcmp(position.head, position.first_head) == 0)
+        return;
+
+    struct st_git_activity *a;
+    char upstream[ST_OBJECT_ID_SIZE], pulled[ST_OBJECT_ID_SIZE];
+    bool is_known = st_git_activity(s, &a) == STRATA_OK &&
+                    st_git_find_upstream(a, position.branch, upstream) &&
+                    st_git_merge_base(&a->git, upstream, position.head, pulled);
+    st_git_activity_close(s);
+    if (!is_known)
+        return;
+
+    struct st_git_call call = {ST_GIT_ARGS("diff-tree", "-r", "-z", "--name-only",
+                                           "--diff-filter=A", position.first_head, pulled),
+                               .out = paths};
+    (void)st_files_run_git(s, &call);
 }
 
-static bool was_never_shared(strata *s, const char *path)
+static bool was_removed_unshared(strata *s, const char *path)
 {
-    if (strlen(path) > ST_FILE_PATH_MAX || st_files_entry(s, path) != NULL)
+    struct st_file_stamp stamp;
+    if (strlen(path) > ST_FILE_PATH_MAX || st_files_entry(s, path) != NULL ||
+        st_files_stamp(s, path, &stamp) != ST_TYPE_MISSING)
         return false;
 
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
@@ -25,17 +42,16 @@ static bool was_never_shared(strata *s, const char *path)
 
 void st_pulled_files_add_removed(strata *s, struct st_file_warning *warning)
 {
-    if (!st_log_is_ephemeral(&s->log) || !shares_directory(s))
+    if (!st_log_is_ephemeral(&s->log))
         return;
 
     ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
-    struct st_git_call call = {ST_GIT_ARGS("ls-files", "-z", "--deleted"), .out = &paths};
-    (void)st_files_run_git(s, &call);
+    list_pulled(s, &paths);
 
     ST_AUTO(st_path_candidates_release) struct st_path_candidates missing = {0};
     for (struct st_str rest = st_buf_str(&paths); rest.n > 0;) {
         const char *path = st_take_until(&rest, '\0').p;
-        if (was_never_shared(s, path))
+        if (was_removed_unshared(s, path))
             st_path_candidates_add(&missing, (struct st_path_candidate){.path = path});
     }
     if (missing.count == 0 || st_path_candidates_judge(s, &missing) != STRATA_OK)

@@ -8,7 +8,7 @@
 
 #include "api/grants/file_warning.h"
 
-/* Adds those that the rules would have shared. Runs Git, but only in a job that shares a directory. */
+/* Adds those that the rules would have shared. Runs Git, but only in a job whose HEAD has moved. */
 void st_pulled_files_add_removed(strata *s, struct st_file_warning *warning);
 
 #endif

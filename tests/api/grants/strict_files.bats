@@ -169,6 +169,7 @@ load ../../support/clock
 @test "a job hears that it has pulled and removed a file that was never shared" {
     put a/old.md 'shared before'
     begin
+    ln -s old.md a/link && git -C a add link
     git -C a commit -qm one && git -C a push -q origin HEAD:main
     job j --ephemeral
     try 0 share --yes
@@ -178,8 +179,9 @@ load ../../support/clock
     put web/.local 'never shared'
     git -C web add -A && git -C web commit -qm order && git -C web push -q
 
-    run -113 --separate-stderr locked j 'git pull -q --no-rebase origin main && rm order.md old.md .local' --strict-files
+    run -113 --separate-stderr locked j 'git pull -q --no-rebase origin main && rm order.md old.md .local link' --strict-files
     has "$stderr" "did not follow the release: order.md (removed before it was shared);"
 
-    gives "" locked j 'git commit -qam handled && git push -q origin HEAD:main' --strict-files
+    run -113 locked j 'git commit -qam handled' --strict-files
+    gives "" locked j 'git push -q origin HEAD:main' --strict-files
 }

@@ -68,6 +68,29 @@ static bool hides_own_edit(struct hidden_edit_search *search, struct st_str numb
     return false;
 }
 
+/* NULL: the version lacks that task. */
+static const struct st_file_task *task_in(const struct st_queue_version *v, struct st_str number)
+{
+    size_t task = st_map_get(&v->tasks, 0, number);
+    return task != 0 ? &v->file.tasks[task - 1] : NULL;
+}
+
+/* This replica may have an edit that its author has not seen, because the editor had an older version open. */
+static bool has_changed_since_base(const struct st_queue_update *u, struct st_str number)
+{
+    if (u->base == NULL || u->base == &u->latest)
+        return false;
+
+    const struct st_file_task *seen = task_in(u->base, number), *now = task_in(&u->latest, number);
+    if (seen == NULL || now == NULL)
+        return false;
+
+    struct st_str title = st_str_of(now->planned->item.title);
+    struct st_str notes = st_buf_str(&now->listed->notes);
+    return !st_str_equal(title, st_str_of(seen->planned->item.title)) ||
+           !st_str_equal(notes, st_buf_str(&seen->listed->notes));
+}
+
 /* A version begins with the lines of its tasks, and an empty line ends those. */
 static void list_tasks(const struct st_rendering *version, struct st_map *numbers)
 {
@@ -78,8 +101,7 @@ static void list_tasks(const struct st_rendering *version, struct st_map *number
 }
 
 /* Appends the numbers of the tasks with a hidden edit, with commas between them. */
-static int find_hidden_edits(struct st_queue_update *u, const struct st_queue_file *shown,
-                             struct st_buf *out)
+static int find_hidden_edits(struct st_queue_update *u, struct st_buf *out)
 {
     int code = st_lib_begin(u->s);
     if (code != STRATA_OK)
@@ -92,10 +114,12 @@ static int find_hidden_edits(struct st_queue_update *u, const struct st_queue_fi
     struct st_map staying = {0};
     list_tasks(u->next->version, &staying);
 
-    for (const struct st_file_task *t = shown->tasks; t < shown->tasks + shown->task_count; t++) {
-        bool leaves = t->fate == ST_FATE_KNOWN && !st_map_get(&staying, 0, t->number);
-        if (leaves && hides_own_edit(&search, t->number))
-            st_buf_printf(out, "%s%.*s", out->n > 0 ? ", " : "", (int)t->number.n, t->number.p);
+    const struct st_queue_file *shown = &u->latest.file;
+    for (size_t i = 0; i < shown->task_count; i++) {
+        struct st_str number = shown->tasks[i].seq;
+        bool leaves = number.n > 0 && !st_map_get(&staying, 0, number);
+        if (leaves && (has_changed_since_base(u, number) || hides_own_edit(&search, number)))
+            st_buf_printf(out, "%s%.*s", out->n > 0 ? ", " : "", (int)number.n, number.p);
     }
 
     st_vector_release(&search.context);
@@ -103,19 +127,18 @@ static int find_hidden_edits(struct st_queue_update *u, const struct st_queue_fi
     return st_lib_end_with(u->s, st_view_call_end(&search.call));
 }
 
-int st_adopted_report_hidden_edit(struct st_queue_update *u, const struct st_queue_file *shown,
-                                  struct st_str text)
+int st_adopted_report_hidden_edits(struct st_queue_update *u)
 {
     ST_AUTO(st_buf_release) struct st_buf numbers = st_buf_new();
-    int code = find_hidden_edits(u, shown, &numbers);
+    int code = find_hidden_edits(u, &numbers);
     if (code != STRATA_OK || numbers.n == 0)
         return code;
 
     char why[384];
     struct st_str named = st_text_cut(st_buf_str(&numbers), 100);
     snprintf(why, sizeof why,
-             "another replica has removed or cancelled tasks (%.*s) before it had your edit of "
-             "them; `strata show TASK` has the edit, and `strata reopen TASK` brings a task back",
+             "tasks (%.*s) were deleted by an author who had not seen their latest edit; to keep "
+             "one, paste its lines back from the saved text",
              (int)named.n, named.p);
-    return st_adopted_hold(u->s, u->e, text, why);
+    return st_adopted_hold(u->s, u->e, u->latest.text, why);
 }

@@ -382,7 +382,7 @@ static int update_unedited(struct st_queue_update *u, struct st_str in_file, boo
     if (is_in_file && stays)
         return STRATA_OK;
 
-    code = st_adopted_report_hidden_edit(u, &u->latest.file, u->latest.text);
+    code = st_adopted_report_hidden_edits(u);
     return code == STRATA_OK ? name_next(u, text) : code;
 }
 
@@ -418,7 +418,7 @@ static int update_edited(struct st_queue_update *u)
     struct st_str text;
     code = st_adopted_write_edited(u, &text);
     if (code == STRATA_OK)
-        code = st_adopted_report_hidden_edit(u, &u->file, st_buf_str(&u->saved));
+        code = st_adopted_report_hidden_edits(u);
     return code == STRATA_OK ? name_next(u, text) : code;
 }
 

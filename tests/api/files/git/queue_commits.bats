@@ -642,12 +642,11 @@ is_reported_once() {
 
     same "$(strata -C a pending)" "nothing is pending"
     asks_about b QUEUE.md
-    has "$(strata -C b pending --unseen)" 'cancelled tasks (1, 2, 3) before'
-    strata -C b reopen 2
+    has "$(strata -C b pending --unseen)" 'tasks (1, 2, 3) were deleted'
+    grep -h -A1 rent b/.git/strata/views/aside/*-QUEUE.md >>b/QUEUE.md
     strata -C b track QUEUE.md
     exchange
-    has "$(cat a/QUEUE.md)" rent
-    has "$(strata -C a show 2)" 'before Friday'
+    has "$(cat a/QUEUE.md)" $'[ ] [seq:2] rent\n  - before Friday'
     nobody_asks
 }
 
@@ -659,7 +658,7 @@ is_reported_once() {
     sed -i 's/call/call Ida/' b/QUEUE.md
     strata -C b sync
     exchange
-    has "$(strata -C b pending --unseen)" 'cancelled tasks (1) before'
+    has "$(strata -C b pending --unseen)" 'tasks (1) were deleted'
 
     cp b/QUEUE.md draft
     sed -i /rent/d a/QUEUE.md
@@ -668,6 +667,17 @@ is_reported_once() {
     strata -C b sync
     exchange
     has "$(cat a/QUEUE.md)" '[-] [seq:2] rent a van'
+}
+
+@test "a deletion from an older version asks too, if the task was edited since" {
+    put a/QUEUE.md '- [ ] call' '- [ ] rent' '- [ ] shop' '- [ ] stay'
+    share_notes
+    cp a/QUEUE.md draft
+    sed -i 's/call/call Ida/; /rent/a\  - before Friday' b/QUEUE.md
+    exchange
+    sed '/call\|rent\|shop/d' draft >a/QUEUE.md
+    asks_about a QUEUE.md
+    has "$(strata -C a pending --unseen)" 'tasks (1, 2) were deleted'
 }
 
 @test "the deletion of a task whose edit has arrived needs no answer" {
