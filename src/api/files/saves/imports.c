@@ -201,15 +201,18 @@ static bool is_copy_of_settled(struct st_git_activity *a, const struct st_new_ch
 }
 
 /* A deletion gets no receipt where the file is deleted already. If the records have a later commit that adds the
- * file again, the deletion must not follow that. */
+ * file again, the deletion must not follow that. But a commit of this replica has only read the file before the
+ * deletion arrived. */
 static bool is_deletion_undone(const struct st_new_change *c)
 {
     if (c->is.to.n > 0)
         return false;
 
-    for (const struct st_new_change *later = c->next; later != NULL; later = later->next)
-        if (later->state == ST_CHANGE_COVERED && later->is.to.n > 0 && descends_from(later, c))
+    for (const struct st_new_change *later = c->next; later != NULL; later = later->next) {
+        bool is_pulled_text = later->made_by == NULL && later->is.to.n > 0;
+        if (is_pulled_text && later->state == ST_CHANGE_COVERED && descends_from(later, c))
             return true;
+    }
     return false;
 }
 

@@ -380,3 +380,23 @@ send_mail() {
     done
     nobody_asks
 }
+
+@test "a backup that still has a file does not undo a plain clone's deletion of it" {
+    share_notes
+    put a/card.md '- call Ida'
+    publish a
+    exchange
+    pull web
+    git -C web rm -q card.md
+    publish web
+
+    echo '- errand' >>b/notes.md
+    commit b
+    strata -C b sync
+    git -C b pull -q --rebase
+    git -C b push -q
+    exchange
+    [ ! -e a/card.md ]
+    [ ! -e b/card.md ]
+    nobody_asks
+}
