@@ -16,6 +16,8 @@ if [ ! -f "$dir/build.ninja" ]; then
     # The bytes must not depend on where the sources are.
     flags=-ffile-prefix-map=$(realpath --relative-to="$dir" "$root")/=
     flags="$flags $no_unwind_tables"
+    # A program for macOS would export the name of each function, which takes over 0.1 MB.
+    case $platform in macos-*) flags="$flags -fvisibility=hidden" ;; esac
     quietly meson setup "$dir" "$root" --cross-file "$libraries/cross.ini" -Dlab=false -Dserve=enabled \
         "-Doptimization=$level" "-Dc_args=$flags" "$@"
 elif [ $# -gt 0 ]; then

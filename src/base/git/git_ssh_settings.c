@@ -208,7 +208,7 @@ static struct st_str next_key_option(struct st_str *options)
 {
     for (struct st_str line; st_line_next(options, &line);)
         if (st_text_starts(line, "identit") || st_text_starts(line, "certificatefile ") ||
-            st_text_starts(line, "pkcs11provider "))
+            st_text_starts(line, "pkcs11"))
             return line;
     return ST_STR("");
 }
