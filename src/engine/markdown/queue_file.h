@@ -117,6 +117,9 @@ enum st_code st_queue_version_read(struct st_queue_version *v);
 enum st_code st_queue_version_read_layout(struct st_queue_version *v);
 /* The text of the file in a version that was kept. Lent by that. */
 struct st_str st_queue_version_text(const struct st_rendering *kept);
+/* The task that the version shows with this number; NULL. */
+const struct st_file_task *st_queue_version_task(const struct st_queue_version *v,
+                                                 struct st_str number);
 void st_queue_version_release(struct st_queue_version *v);
 
 bool st_queue_has_marker(struct st_str text);

@@ -19,14 +19,6 @@ struct file_comparison {
     size_t ignored;     /* changes of a state that a text without a marker may not make */
 };
 
-/* The task that the base shows with this number; NULL. */
-static const struct st_file_task *shown_task(const struct st_queue_version *base,
-                                             struct st_str number)
-{
-    size_t task = st_map_get(&base->tasks, 0, number);
-    return task != 0 ? &base->file.tasks[task - 1] : NULL;
-}
-
 static bool is_unchanged(const struct st_queue_file *f, const struct st_file_task *task,
                          const struct st_queue_file *base, const struct st_file_task *shown)
 {
@@ -51,7 +43,7 @@ bool st_queue_file_resembles(const struct st_queue_file *f, const struct st_queu
     size_t alike = 0;
     for (size_t i = 0; i < f->task_count; i++) {
         const struct st_file_task *task = &f->tasks[i];
-        const struct st_file_task *shown = shown_task(v, task->seq);
+        const struct st_file_task *shown = st_queue_version_task(v, task->seq);
         if (shown != NULL)
             alike += titles_begin_alike(task, shown);
         else
@@ -121,7 +113,7 @@ static void choose_lines(struct file_comparison *c)
 {
     for (size_t i = 0; i < c->f->task_count; i++) {
         const struct st_file_task *task = &c->f->tasks[i];
-        const struct st_file_task *shown = shown_task(c->base, task->seq);
+        const struct st_file_task *shown = st_queue_version_task(c->base, task->seq);
         if (shown == NULL)
             continue;
         size_t *chosen = st_map_at(&c->seen, CHOSEN, task->seq);
@@ -134,7 +126,7 @@ static void choose_lines(struct file_comparison *c)
  * renamed a task that has begun or ended, that work would count for the line. */
 static bool is_other_work(const struct file_comparison *c, const struct st_file_task *task)
 {
-    const struct st_file_task *shown = shown_task(c->base, task->seq);
+    const struct st_file_task *shown = st_queue_version_task(c->base, task->seq);
     if (c->f->marker_count > 0 || shown == NULL || task->planned->item.key == NULL)
         return false;
 
@@ -201,7 +193,7 @@ static void list_as_block(struct file_comparison *c, struct st_buf *block)
 
     for (size_t i = 0; i < c->f->task_count; i++) {
         const struct st_file_task *task = &c->f->tasks[i];
-        const struct st_file_task *before = shown_task(c->base, task->seq);
+        const struct st_file_task *before = st_queue_version_task(c->base, task->seq);
         size_t line = st_map_get(&rendered, 0, task->seq);
         bool is_one_line = task->listed->title_end == task->listed->first + 1;
         if (!is_chosen(c, i)) {
@@ -284,7 +276,7 @@ static void apply_state(struct file_comparison *c, const struct st_file_task *ta
                         struct st_str status, const struct st_task_line *before,
                         struct st_task_line *line)
 {
-    const char *moved_to = state_moved_to(c, task, shown_task(c->base, task->number));
+    const char *moved_to = state_moved_to(c, task, st_queue_version_task(c->base, task->number));
     struct st_str was = st_queue_word_of(before, NULL);
     bool box_changed = line->box != before->box || !st_str_equal(line->state, before->state);
     if (!box_changed && status.n > 0)
@@ -317,7 +309,7 @@ static void complete_edit(struct file_comparison *c, struct st_edit *edit, struc
         return;
 
     struct st_listed changed =
-        changed_fields(task->listed, shown_task(c->base, task->number)->listed);
+        changed_fields(task->listed, st_queue_version_task(c->base, task->number)->listed);
     apply_fields(c->md, &changed, &line);
     apply_state(c, task, changed.fields[ST_FIELD_STATUS], &before, &line);
 
@@ -411,7 +403,7 @@ void st_queue_file_note_edits(struct st_view_call *c, struct st_queue_file *f,
 {
     for (size_t i = 0; i < f->task_count; i++) {
         const struct st_file_task *task = &f->tasks[i];
-        const struct st_file_task *shown = shown_task(base, task->number);
+        const struct st_file_task *shown = st_queue_version_task(base, task->number);
         if (task->fate != ST_FATE_KNOWN || shown == NULL)
             continue;
         struct st_str notes = st_buf_str(&task->listed->notes);

@@ -378,6 +378,13 @@ enum st_code st_queue_version_read(struct st_queue_version *v)
     return v->tasks.failed || v->shown.failed ? ST_NO_MEMORY : ST_OK;
 }
 
+const struct st_file_task *st_queue_version_task(const struct st_queue_version *v,
+                                                 struct st_str number)
+{
+    size_t task = st_map_get(&v->tasks, 0, number);
+    return task != 0 ? &v->file.tasks[task - 1] : NULL;
+}
+
 void st_queue_version_release(struct st_queue_version *v)
 {
     st_map_release(&v->tasks);

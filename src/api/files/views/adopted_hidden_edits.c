@@ -68,20 +68,14 @@ static bool hides_own_edit(struct hidden_edit_search *search, struct st_str numb
     return false;
 }
 
-/* NULL: the version lacks that task. */
-static const struct st_file_task *task_in(const struct st_queue_version *v, struct st_str number)
-{
-    size_t task = st_map_get(&v->tasks, 0, number);
-    return task != 0 ? &v->file.tasks[task - 1] : NULL;
-}
-
 /* This replica may have an edit that its author has not seen, because the editor had an older version open. */
 static bool has_changed_since_base(const struct st_queue_update *u, struct st_str number)
 {
     if (u->base == NULL || u->base == &u->latest)
         return false;
 
-    const struct st_file_task *seen = task_in(u->base, number), *now = task_in(&u->latest, number);
+    const struct st_file_task *seen = st_queue_version_task(u->base, number);
+    const struct st_file_task *now = st_queue_version_task(&u->latest, number);
     if (seen == NULL || now == NULL)
         return false;
 
