@@ -1,6 +1,8 @@
 /* pulled_files.c - see pulled_files.h. */
 #include "api/grants/pulled_files.h"
 
+#include <stdlib.h>
+
 #include "api/files/git/activity.h"
 #include "api/files/git/directory_questions.h"
 #include "api/files/rules/candidates.h"
@@ -40,6 +42,26 @@ static bool was_removed_unshared(strata *s, const char *path)
     return st_tracked_read(&t) == STRATA_OK && !st_tracked_was_created(&t);
 }
 
+/* Git has never written a file that the sparse checkout leaves out, so the job has not removed it. */
+static void add_checked_out(strata *s, const struct st_path_candidates *missing,
+                            struct st_file_warning *warning)
+{
+    struct st_file_facts *files = calloc(missing->count, sizeof *files);
+    if (files == NULL)
+        return;
+
+    for (size_t i = 0; i < missing->count; i++) {
+        files[i].path = missing->list[i].path;
+        files[i].scope = missing->list[i].scope;
+    }
+    (void)st_git_observe_sparse(s, files, missing->count);
+
+    for (const struct st_file_facts *f = files; f < files + missing->count; f++)
+        if (f->scope == ST_SCOPE_DIRECTORY && !f->git.is_sparse)
+            st_file_warning_add(warning, st_str_of(f->path), "removed before it was shared");
+    free(files);
+}
+
 void st_pulled_files_add_removed(strata *s, struct st_file_warning *warning)
 {
     if (!st_log_is_ephemeral(&s->log))
@@ -54,11 +76,6 @@ void st_pulled_files_add_removed(strata *s, struct st_file_warning *warning)
         if (was_removed_unshared(s, path))
             st_path_candidates_add(&missing, (struct st_path_candidate){.path = path});
     }
-    if (missing.count == 0 || st_path_candidates_judge(s, &missing) != STRATA_OK)
-        return;
-
-    for (size_t i = 0; i < missing.count; i++)
-        if (missing.list[i].scope == ST_SCOPE_DIRECTORY)
-            st_file_warning_add(warning, st_str_of(missing.list[i].path),
-                                "removed before it was shared");
+    if (missing.count > 0 && st_path_candidates_judge(s, &missing) == STRATA_OK)
+        add_checked_out(s, &missing, warning);
 }

@@ -185,3 +185,21 @@ load ../../support/clock
     run -113 locked j 'git commit -qam handled' --strict-files
     gives "" locked j 'git push -q origin HEAD:main' --strict-files
 }
+
+@test "a pulled file that a job's sparse checkout leaves out is no removal" {
+    put a/notes/old.md 'shared before'
+    begin
+    git -C a add notes && git -C a commit -qm one && git -C a push -q origin HEAD:main
+    job j --ephemeral
+    git sparse-checkout set notes
+    try 0 share --yes
+    cd "$TOP"
+    git clone -q -b main hub web
+    put web/orders/kettle.md 'one kettle'
+    put web/notes/new.md 'a note'
+    git -C web add -A && git -C web commit -qm order && git -C web push -q
+
+    run -0 locked j 'git pull -q --no-rebase origin main' --strict-files
+    [ ! -e j/orders/kettle.md ]
+    gives 'a note' locked a 'cat notes/new.md' --strict-files
+}
