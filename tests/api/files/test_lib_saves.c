@@ -149,8 +149,65 @@ static void test_recent_counts_from_the_arrival(void **state)
     receive(B, A);
     save_gives("idle\ntea\n", "idle\npaid\ntea\n", 1);
 
+    /* The writer may still lack the line that was kept, so its removal is listed too. */
     world_clock_ms += 2 * (int64_t)ST_RECENT_MS;
-    save_gives("idle\ncoffee\n", "idle\ncoffee\n", 1);
+    save_gives("idle\ncoffee\n", "idle\ncoffee\n", 2);
+}
+
+static void arrives_a_day_before(const char *text)
+{
+    file_put_text(world_path(A "/M.md"), text);
+    receive(B, A);
+    free(file_get(world_path(B "/M.md"))); /* as a backup does */
+    world_clock_ms += DAY_MS;
+}
+
+static void test_late_saves(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *first, *second; /* the arrivals */
+        const char *saved;
+        size_t listed;
+    } rows[] = {
+        /* The save may be the older text with a new line. */
+        {"idle\npaid\n", NULL, "idle\ntea\n", 1},
+        {"idle\npaid\n", "idle\npaid\nsent\n", "idle\npaid\ntea\n", 1},
+        {"idle\npaid\nsent\nread\n", "idle\npaid\nsent\nread\nfiled\n", "idle\ntea\n", 1},
+        {"idle\n## Monday\npaid\n", NULL, "idle\n## Monday\ntea\n", 1},
+        {"idle\n- [ ] Call Dentist\n", NULL, "idle\n- [ ] Call Bob\n", 1},
+        {"idle\n## Tax\nopen\nann\n", NULL, "idle\n## Milk\nopen\nann\n", 1},
+        {"idle\ndue\n", "idle\npaid\n", "idle\ntea\n", 1},
+        {"busy\npaid\n", NULL, "idle\ntea\n", 1},
+        /* Its writer has read the last arrival. */
+        {"idle\npaid\n", "idle\npaid\nsent\n", "idle\nsent\ntea\n", 0},
+        {"idle\n- [ ] pay the invoice\n", NULL, "idle\n- [x] pay the invoice\n", 0},
+        {"idle\npaid\n", NULL, "paid\nidle\ntea\n", 0},
+        /* Removing a line and replacing a status are routine. */
+        {"idle\npaid\n", NULL, "idle\n", 0},
+        {"running\n", NULL, "failed\n", 0},
+        {"north\nsouth\n", "red\ngreen\nblue\n", "one\ntwo\n", 0},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        share("idle\n");
+        world_clock_ms += DAY_MS;
+        arrives_a_day_before(rows[i].first);
+        if (rows[i].second != NULL)
+            arrives_a_day_before(rows[i].second);
+        save_gives(rows[i].saved, rows[i].saved, rows[i].listed);
+    }
+}
+
+static void test_late_and_recent_arrival(void **state)
+{
+    (void)state;
+    share("idle\n");
+    arrives_a_day_before("idle\npaid\n");
+    file_put_text(world_path(A "/M.md"), "idle\npaid\nsent\n");
+    receive(B, A);
+
+    /* One item is about the kept line, and one about the lost line. */
+    save_gives("tea\nidle\n", "tea\nidle\nsent\n", 2);
 }
 
 static void update_b(void)
@@ -280,6 +337,8 @@ int main(void)
         TEST(test_first_text_of_one_line),
         TEST(test_conflict_settled_by_hand),
         TEST(test_recent_counts_from_the_arrival),
+        TEST(test_late_saves),
+        TEST(test_late_and_recent_arrival),
         TEST(test_killed_at_each_step),
         TEST(test_removal_after_a_killed_arrival),
         TEST(test_saved_while_it_is_deleted),

@@ -11,6 +11,7 @@
  */
 #include "api/files/decision/base_choice.h"
 
+#include "api/files/decision/late_saves.h"
 #include "api/files/decision/read_evidence.h"
 
 /* An agent that has not saved this long after `track --seen` has probably only read. */
@@ -161,7 +162,8 @@ static bool guess_unseen(const struct st_update_facts *update, const struct st_f
         .finder_has_read = read != NULL && order->writer == NULL ? read->shown.edits : 0,
         .is_blind = is_blind,
     };
-    return st_guess_unseen(&facts, &order->guess) && st_decide_by_reads(f, order);
+    return st_guess_unseen(&facts, &order->guess) && st_decide_late_save(&facts, order) &&
+           st_decide_by_reads(f, order);
 }
 
 static void take_unmarked_base(const struct st_file_facts *f, struct st_file_order *order)

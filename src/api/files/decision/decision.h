@@ -260,6 +260,8 @@ struct st_file_order {
     const char *finding; /* what evidence has shown instead. Either lists the save as unseen. */
     struct st_buf moved; /* lines that went from this file to another */
     struct st_guess guess;
+    /* The writer may lack the other replicas' edits after so many (late_saves.c). 0: none. */
+    uint64_t late_base;
     enum st_guess_question asks;
 };
 

@@ -2,7 +2,7 @@
  * guess.h - the part of the decision that guesses what a writer without a mark has not seen.
  *
  * A save that lacks a line of another writer either removes it, or was made from an older text. The
- * second is possible only if the line has come into this file lately. Then an addition is kept, and a
+ * second is likely only if the line has come into this file lately. Then an addition is kept, and a
  * replacement goes to the later writer. Either guess is listed, unless the writer must have seen the
  * line.
  *

@@ -3,5 +3,6 @@ library_sources += files(
   'corrections.c',
   'decision.c',
   'guess.c',
+  'late_saves.c',
   'read_evidence.c',
 )

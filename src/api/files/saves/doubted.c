@@ -15,6 +15,12 @@ struct lost_lines {
     const struct st_run *run; /* of the first */
 };
 
+static bool follows_late_base(const struct st_new_save *save, const struct st_run *r)
+{
+    bool is_foreign = r->replica != st_log_writer(&save->t->s->log).replica;
+    return save->order->late_base != 0 && r->edit > save->order->late_base && is_foreign;
+}
+
 static void list_cuts(const struct st_new_save *save, struct st_op *op,
                       struct st_added_lines *added, struct lost_lines *lost)
 {
@@ -23,13 +29,17 @@ static void list_cuts(const struct st_new_save *save, struct st_op *op,
     for (struct st_str cuts = op->cuts; cuts.n > 0 && st_lines_take(&cuts, &lines);) {
         const struct st_run *r = st_document_run(&save->base, lines.run);
         const struct st_unseen_run *unseen = st_guess_find(&save->order->guess, lines.run);
-        if (r == NULL || unseen == NULL || unseen->is_kept)
+        bool is_guessed = unseen != NULL && !unseen->is_kept;
+        if (r == NULL || !(is_guessed || follows_late_base(save, r)))
             continue;
 
-        op->dot = r->id.dot;
+        /* Correcting an older line is routine. So only a recent one is listed without being lost. */
+        if (is_guessed)
+            op->dot = r->id.dot;
         for (uint32_t k = lines.first; k <= lines.last; k++) {
             if (!st_line_is_lost(format, st_run_line(r, k), added))
                 continue;
+            op->dot = r->id.dot;
             if (lost->count == 0)
                 *lost = (struct lost_lines){.first = st_run_line(r, k), .run = r};
             lost->count++;
@@ -54,10 +64,11 @@ static void report(struct st_tracked *t, const struct lost_lines *lost)
 void st_new_save_list_doubted(struct st_new_save *save)
 {
     struct st_tracked *t = save->t;
-    if (save->order->guess.count == 0)
+    if (save->order->guess.count == 0 && save->order->late_base == 0)
         return;
 
-    struct st_added_lines added = {.may_be_rivals = save->order->asks == ST_ASKS_IF_ENTRY_IS_LOST};
+    bool asks = save->order->asks == ST_ASKS_IF_ENTRY_IS_LOST;
+    struct st_added_lines added = {.may_be_rivals = asks || save->order->late_base != 0};
     struct lost_lines lost = {0};
     added.is_only_line = save->base.span_count == 1 && save->base.spans[0].count == 1;
     for (size_t i = 0; i < t->ops.count; i++)
@@ -68,7 +79,6 @@ void st_new_save_list_doubted(struct st_new_save *save)
     free(added.list);
 
     /* A hook of Git speaks only of what needs an answer. */
-    bool asks = save->order->asks == ST_ASKS_IF_ENTRY_IS_LOST;
     if (lost.count > 0 && (asks || t->s->files->caller == ST_CALLED_BY_USER))
         report(t, &lost);
     if (lost.count > 0 && asks)

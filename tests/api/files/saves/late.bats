@@ -1,0 +1,51 @@
+#!/usr/bin/env bats
+# late.bats - an editor saves a text that it has kept for an hour, and a backup has read the file meanwhile.
+# shellcheck disable=SC2154
+
+load ../../../support/helpers
+load ../../../support/remote_ledger
+load ../../../support/share_command
+load ../../../support/locked_folders
+load ../../../support/clock
+
+errand_arrives() {
+    use_fake_clock
+    put a/errands.md '# Errands' '- pay the rent'
+    begin
+    pass_time 3600
+    echo '- call the plumber' >>a/errands.md
+    strata -C a sync -q
+    strata -C b sync -q
+    cp b/errands.md backup.md
+    pass_time 3600
+}
+
+# The fake clock does not reach the times of files.
+SAVE='sed -i "s/call the plumber/buy milk/" errands.md && touch -d "2 hours" errands.md'
+
+@test "a line that the save lacks is named, and the file is pending until the user answers" {
+    errand_arrives
+    (cd b && eval "$SAVE")
+    run -0 --separate-stderr strata -C b sync
+    has "$stderr" 'was removed: "- call the plumber"'
+    same "$(cat b/errands.md)" $'# Errands\n- pay the rent\n- buy milk'
+    has "$(strata -C b pending)" 'errands.md'
+    has "$(strata -C b pending --unseen)" '- call the plumber'
+
+    strata -C b track errands.md
+    has "$(strata -C b pending)" 'nothing is pending'
+}
+
+@test "a correction of that line needs no answer" {
+    errand_arrives
+    sed -i 's/plumber/plumbers/' b/errands.md
+    touch -d '2 hours' b/errands.md
+    strata -C b sync -q
+    has "$(strata -C b pending)" 'nothing is pending'
+}
+
+@test "under a lock, a save that lacks the line is meant" {
+    errand_arrives
+    gives "" locked b "$SAVE"
+    has "$(strata -C b pending)" 'nothing is pending'
+}
