@@ -113,8 +113,9 @@ static const struct file_wording {
     [ST_PROBLEM_GUESSED] =
         {"guessed",
          "an entry was dropped or came back, perhaps by mistake; check the file",
-         "The file is shared as usual. Strata could not apply all of an edit, or could not tell "
-         "which version it was made from. `strata pending --unseen` shows the lines.",
+         "The file is shared as usual. Strata could not tell which version an edit was made from, "
+         "or could not apply all of it. `strata pending --unseen` shows the lines. If you miss "
+         "one, reload the file in your editor, and copy the line back.",
          false,
          {{"keep", "It is right now", "track", NULL}}},
     [ST_PROBLEM_UNREADABLE] =

@@ -179,12 +179,15 @@ static void test_late_saves(void **state)
         {"idle\n## Tax\nopen\nann\n", NULL, "idle\n## Milk\nopen\nann\n", 1},
         {"idle\ndue\n", "idle\npaid\n", "idle\ntea\n", 1},
         {"busy\npaid\n", NULL, "idle\ntea\n", 1},
+        {"idle\nTODO: rent\n", "idle\nTODO: rent\nTODO: visa\n", "idle\nTODO: rent\nTODO: milk\n",
+         1},
         /* Its writer has read the last arrival. */
         {"idle\npaid\n", "idle\npaid\nsent\n", "idle\nsent\ntea\n", 0},
         {"idle\n- [ ] pay the invoice\n", NULL, "idle\n- [x] pay the invoice\n", 0},
         {"idle\npaid\n", NULL, "paid\nidle\ntea\n", 0},
         /* Removing a line and replacing a status are routine. */
         {"idle\npaid\n", NULL, "idle\n", 0},
+        {"idle\nowner: ann\n", NULL, "idle\nowner: christopher\n", 0},
         {"running\n", NULL, "failed\n", 0},
         {"north\nsouth\n", "red\ngreen\nblue\n", "one\ntwo\n", 0},
     };

@@ -156,14 +156,21 @@ static bool guess_unseen(const struct st_update_facts *update, const struct st_f
         .time_ms = f->time_ms,
         .arrivals = f->arrivals,
         .granted_ms = f->granted_ms,
+        .received_edits = f->received_edits,
         .replica = update->replica,
         .author = order->writer != NULL ? order->writer->agent : update->author,
         .finder = order->writer != NULL ? "" : update->finder,
         .finder_has_read = read != NULL && order->writer == NULL ? read->shown.edits : 0,
         .is_blind = is_blind,
     };
-    return st_guess_unseen(&facts, &order->guess) && st_decide_late_save(&facts, order) &&
-           st_decide_by_reads(f, order);
+    if (!st_guess_unseen(&facts, &order->guess))
+        return false;
+
+    /* A claim or an old lock says nothing about a single save, so only a new lock or key spares the question. */
+    bool is_meant = update->meant_ms != 0;
+    if (!is_meant && !st_decide_late_save(&facts, order))
+        return false;
+    return st_decide_by_reads(f, order);
 }
 
 static void take_unmarked_base(const struct st_file_facts *f, struct st_file_order *order)

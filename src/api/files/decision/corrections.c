@@ -141,7 +141,7 @@ static bool share_first_cell(struct st_str old, struct st_str new, char separato
     return old.n > 0 && st_str_equal(cell, st_line_trim(st_take_until(&new, separator)));
 }
 
-static bool has_same_key(enum st_format format, struct st_str old, struct st_str new)
+bool st_lines_share_key(enum st_format format, struct st_str old, struct st_str new)
 {
     if (format == ST_FORMAT_JSON)
         return keeps_members(old, new);
@@ -155,13 +155,15 @@ static bool has_same_key(enum st_format format, struct st_str old, struct st_str
 }
 
 static bool is_same_entry(enum st_format format, struct st_str old, struct st_str new,
-                          bool may_be_rivals)
+                          const struct st_added_lines *added)
 {
+    bool may_be_rivals = added->may_be_rivals;
+
     /* A date is no key, because all entries of that day have it. */
     struct st_str rest = old;
     if (may_be_rivals && take_timestamp(&rest).n > 0)
         return false;
-    if (has_same_key(format, old, new))
+    if (!added->has_recurring_keys && st_lines_share_key(format, old, new))
         return true;
 
     bool has_fields = format == ST_FORMAT_JSON || format == ST_FORMAT_JSON_LINES ||
@@ -201,8 +203,7 @@ bool st_line_is_lost(enum st_format format, struct st_str old, struct st_added_l
     size_t first = added->near > ST_CORRECTION_REACH ? added->near - ST_CORRECTION_REACH : 0;
     for (size_t i = first; i < added->count && i < added->near + ST_CORRECTION_REACH; i++) {
         struct st_added_line *line = &added->list[i];
-        bool is_version =
-            !line->is_matched && is_same_entry(format, old, line->text, added->may_be_rivals);
+        bool is_version = !line->is_matched && is_same_entry(format, old, line->text, added);
         if (!is_version && !has_words_of(old, line->text))
             continue;
 

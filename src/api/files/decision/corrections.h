@@ -14,6 +14,8 @@ bool st_corrects_row(struct st_str old, struct st_str new);
 bool st_lines_share_label(struct st_str old, struct st_str new);
 /* Whether it only has more words or cells, in one place after its first word. */
 bool st_extends_line(struct st_str old, struct st_str new);
+/* The same label, first cell, id or members, as the format has it. */
+bool st_lines_share_key(enum st_format format, struct st_str old, struct st_str new);
 
 struct st_added_line {
     struct st_str text;
@@ -27,7 +29,8 @@ struct st_added_lines {
     size_t near; /* the index of the last match */
     /* The save lacks entries that have just arrived. Two writers' new entries often resemble each other. */
     bool may_be_rivals;
-    bool is_only_line; /* the file has one line, before and after the save */
+    bool has_recurring_keys; /* such as "- TODO:", so a key does not name one entry */
+    bool is_only_line;       /* the file has one line, before and after the save */
 };
 
 /* Adds the lines of the text, and borrows them. Free `list`. False: out of memory. */

@@ -123,7 +123,7 @@ struct st_file_facts {
     struct st_str shown_text;
     const struct st_document *shown_lines; /* the same with their authors; may be NULL */
     const char *arrivals;                  /* see guess.h */
-    uint64_t granted_ms;                   /* the same */
+    uint64_t granted_ms, received_edits;   /* the same */
     struct st_str contested;               /* the lines that are versions of open conflicts */
     bool is_of_other_epoch; /* the state was restored since, so the file may show any later text */
     bool has_only_rebooted; /* that has begun the epoch, and no restore */
@@ -262,6 +262,7 @@ struct st_file_order {
     struct st_guess guess;
     /* The writer may lack the other replicas' edits after so many (late_saves.c). 0: none. */
     uint64_t late_base;
+    bool lacks_recurring_key; /* an older line has the key of the first such line that is missing */
     enum st_guess_question asks;
 };
 

@@ -26,6 +26,7 @@ struct st_guess_facts {
     const char *arrivals;
     uint64_t
         granted_ms; /* the writer has seen what was there by then (grant_marks.h); 0: no grant is open */
+    uint64_t received_edits; /* so many of the newest are other replicas' edits, or imports */
     uint64_t replica;
     const char *author;
     const char *finder;       /* whose command found the save; it may well be the writer */

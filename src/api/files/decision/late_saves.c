@@ -42,26 +42,27 @@ struct late_save {
 
 static bool is_foreign(const struct st_guess_facts *facts, const struct st_run *r)
 {
-    return r->replica != facts->replica && r->edit <= facts->shown->edits;
+    uint64_t edits = facts->shown->edits;
+    bool is_received = r->replica != facts->replica || r->edit + facts->received_edits > edits;
+    return is_received && r->edit <= edits;
 }
 
-/* Every reader had the first edit, and a grant or a hook proves more. Nothing is known before the horizon. */
+/* Every reader had the first edit, and a hook proves more. Nothing is known before the horizon. */
 static uint64_t last_certain_edit(const struct st_guess_facts *facts)
 {
-    const struct st_document *shown = facts->shown;
-    uint64_t last = MAX(MAX(1, shown->horizon), facts->finder_has_read);
-    for (const struct st_run *r = shown->runs; r < shown->runs + shown->run_count; r++)
-        if (is_foreign(facts, r) && r->time.ms <= facts->granted_ms)
-            last = MAX(last, r->edit);
-    return last;
+    return MAX(MAX(1, facts->shown->horizon), facts->finder_has_read);
 }
 
-static bool has_old_arrival(const struct st_guess_facts *facts, uint64_t after)
+/* The guess covers neither an old edit, nor a commit that this replica has imported under its own name. */
+static bool has_unguarded_arrival(const struct st_guess_facts *facts, uint64_t after)
 {
     const struct st_document *shown = facts->shown;
-    for (const struct st_run *r = shown->runs; r < shown->runs + shown->run_count; r++)
-        if (is_foreign(facts, r) && r->edit > after && r->time.ms + ST_RECENT_MS < facts->time_ms)
+    for (const struct st_run *r = shown->runs; r < shown->runs + shown->run_count; r++) {
+        bool is_old = r->time.ms + ST_RECENT_MS < facts->time_ms;
+        bool is_imported = r->replica == facts->replica;
+        if (is_foreign(facts, r) && r->edit > after && (is_old || is_imported))
             return true;
+    }
     return false;
 }
 
@@ -219,10 +220,35 @@ static bool only_corrects(const struct late_save *save)
     return true;
 }
 
+static struct st_str first_lacked_line(const struct late_save *save)
+{
+    const struct st_document *shown = save->facts->shown;
+    for (const struct st_span *s = shown->spans; s < shown->spans + shown->span_count; s++) {
+        const struct st_run *r = &shown->runs[s->run];
+        for (uint32_t k = s->first; is_unseen(save, r->edit) && k < s->first + s->count; k++)
+            if (is_missing(save, st_run_line(r, k)))
+                return st_run_line(r, k);
+    }
+    return ST_STR("");
+}
+
+static bool is_key_in_older_line(const struct late_save *save, struct st_str line)
+{
+    const struct st_document *shown = save->facts->shown;
+    enum st_format format = st_format_of(save->facts->path);
+    for (const struct st_span *s = shown->spans; s < shown->spans + shown->span_count; s++) {
+        const struct st_run *r = &shown->runs[s->run];
+        for (uint32_t k = s->first; !is_unseen(save, r->edit) && k < s->first + s->count; k++)
+            if (st_lines_share_key(format, line, st_run_line(r, k)))
+                return true;
+    }
+    return false;
+}
+
 bool st_decide_late_save(const struct st_guess_facts *facts, struct st_file_order *order)
 {
     uint64_t certain = last_certain_edit(facts);
-    if (!has_old_arrival(facts, certain))
+    if (!has_unguarded_arrival(facts, certain))
         return true;
 
     struct late_save save = {facts, .certain = certain, .base = certain};
@@ -234,6 +260,7 @@ bool st_decide_late_save(const struct st_guess_facts *facts, struct st_file_orde
     find_fates(&save);
     if (edits_older_text(&save)) {
         order->late_base = save.base;
+        order->lacks_recurring_key = is_key_in_older_line(&save, first_lacked_line(&save));
         if (!only_corrects(&save))
             order->asks = MAX(order->asks, ST_ASKS_IF_ENTRY_IS_LOST);
     }

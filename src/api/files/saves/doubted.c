@@ -17,8 +17,7 @@ struct lost_lines {
 
 static bool follows_late_base(const struct st_new_save *save, const struct st_run *r)
 {
-    bool is_foreign = r->replica != st_log_writer(&save->t->s->log).replica;
-    return save->order->late_base != 0 && r->edit > save->order->late_base && is_foreign;
+    return save->order->late_base != 0 && r->edit > save->order->late_base;
 }
 
 static void list_cuts(const struct st_new_save *save, struct st_op *op,
@@ -70,6 +69,7 @@ void st_new_save_list_doubted(struct st_new_save *save)
     bool asks = save->order->asks == ST_ASKS_IF_ENTRY_IS_LOST;
     struct st_added_lines added = {.may_be_rivals = asks || save->order->late_base != 0};
     struct lost_lines lost = {0};
+    added.has_recurring_keys = save->order->lacks_recurring_key;
     added.is_only_line = save->base.span_count == 1 && save->base.spans[0].count == 1;
     for (size_t i = 0; i < t->ops.count; i++)
         if (t->ops.list[i].op.kind == ST_OP_EDIT)

@@ -49,3 +49,48 @@ SAVE='sed -i "s/call the plumber/buy milk/" errands.md && touch -d "2 hours" err
     gives "" locked b "$SAVE"
     has "$(strata -C b pending)" 'nothing is pending'
 }
+
+@test "a claim of an unrelated task does not end the question" {
+    errand_arrives
+    strata -C b add 'water the plants'
+    strata -C b next --agent claw
+    (cd b && eval "$SAVE")
+    strata -C b sync -q
+    has "$(strata -C b pending)" 'errands.md: an entry was dropped'
+}
+
+backup() { # backup FOLDER
+    git -C "$1" add -A
+    git -C "$1" commit -qm backup
+    git -C "$1" push -q origin HEAD
+}
+
+@test "a line that was pulled from a plain clone counts as another machine's" {
+    put a/errands.md '# Errands' '- pay the rent'
+    begin
+    backup a
+    branch=$(git -C a branch --show-current)
+    git clone -q -b "$branch" "$(git -C a remote get-url origin)" plain
+    echo '- call the plumber' >>plain/errands.md
+    backup plain
+    git -C a pull -q --no-rebase origin "$branch"
+    strata -C a sync -q
+
+    sed -i 's/call the plumber/buy milk/' a/errands.md
+    run -0 --separate-stderr strata -C a sync
+    has "$stderr" 'was removed: "- call the plumber"'
+    has "$(strata -C a pending)" 'errands.md: an entry was dropped'
+}
+
+@test "replacing a line of one's own commit needs no answer" {
+    put a/errands.md '# Errands' '- pay the rent'
+    begin
+    backup a
+    echo '- call the plumber' >>a/errands.md
+    backup a
+    strata -C a sync -q
+
+    sed -i 's/call the plumber/buy milk/' a/errands.md
+    strata -C a sync -q
+    has "$(strata -C a pending)" 'nothing is pending'
+}
