@@ -38,6 +38,7 @@ struct late_save {
     struct edit_fate *fates; /* one for all certain edits, then one for each later edit */
     size_t added;            /* lines */
     struct st_str first_added[ST_CORRECTION_REACH];
+    bool has_old_arrival, has_import; /* among the later edits */
 };
 
 static bool is_foreign(const struct st_guess_facts *facts, const struct st_run *r)
@@ -54,16 +55,16 @@ static uint64_t last_certain_edit(const struct st_guess_facts *facts)
 }
 
 /* The guess covers neither an old edit, nor a commit that this replica has imported under its own name. */
-static bool has_unguarded_arrival(const struct st_guess_facts *facts, uint64_t after)
+static void find_arrivals(struct late_save *save)
 {
+    const struct st_guess_facts *facts = save->facts;
     const struct st_document *shown = facts->shown;
     for (const struct st_run *r = shown->runs; r < shown->runs + shown->run_count; r++) {
-        bool is_old = r->time.ms + ST_RECENT_MS < facts->time_ms;
-        bool is_imported = r->replica == facts->replica;
-        if (is_foreign(facts, r) && r->edit > after && (is_old || is_imported))
-            return true;
+        if (!is_foreign(facts, r) || r->edit <= save->certain)
+            continue;
+        save->has_old_arrival |= r->time.ms + ST_RECENT_MS < facts->time_ms;
+        save->has_import |= r->replica == facts->replica;
     }
-    return false;
 }
 
 static struct edit_fate *fate_of(const struct late_save *save, uint64_t edit)
@@ -190,8 +191,10 @@ static bool edits_older_text(const struct late_save *save)
         }
     }
 
+    /* Whoever has just pulled often tidies up. So a changed line is no new entry then. */
+    size_t changed = save->has_old_arrival ? 0 : removed;
     bool lacks_entry = lacked > removals.revived + removals.replaced;
-    bool adds_entry = save->added > removals.revived;
+    bool adds_entry = save->added > removals.revived + changed;
     bool keeps_most = kept >= removed + removals.replaced;
     bool is_rewrite = removals.replaced > REPLACED_LINES_MAX || !keeps_most;
     return lacks_entry && adds_entry && !is_rewrite;
@@ -248,10 +251,11 @@ static bool is_key_in_older_line(const struct late_save *save, struct st_str lin
 bool st_decide_late_save(const struct st_guess_facts *facts, struct st_file_order *order)
 {
     uint64_t certain = last_certain_edit(facts);
-    if (!has_unguarded_arrival(facts, certain))
+    struct late_save save = {facts, .certain = certain, .base = certain};
+    find_arrivals(&save);
+    if (!save.has_old_arrival && !save.has_import)
         return true;
 
-    struct late_save save = {facts, .certain = certain, .base = certain};
     save.fates = calloc(facts->shown->edits - certain + 1, sizeof *save.fates);
     if (save.fates == NULL)
         return false;
