@@ -79,7 +79,6 @@ extern "C" {
 #include "strata/archive.h"
 #include "strata/backup.h"
 #include "strata/audit.h"
-#include "strata/compat.h" /* kept for compatibility; not for new programs */
 /* clang-format on */
 
 #ifdef __cplusplus

@@ -116,7 +116,7 @@ typedef struct strata_landing {
     const char *commit, *branch; /* no commit: only `dir` can be checked */
     const char *dir;             /* where it was handed in, if that was in this copy's project */
     strata_landing_rule rule;    /* neither target nor check: a person has lifted it; just end it */
-    /* The last strata_landing_record(), even from an earlier hand-in, and the commit of that one. */
+    /* The last move that the merge queue has recorded, even for an earlier hand-in, and the commit of that one. */
     const char *base, *result, *result_of;
 } strata_landing;
 

@@ -8,6 +8,7 @@
  * repeats the first result there. A whole run is one move, and both clones see the same branch and records.
  */
 #include "actions/output/approvals.h"
+#include "api/internal/landing_exceptions.h"
 #include "base/pure/buffer.h"
 #include "engine/core/stored_phrases.h"
 #include "runner/merge_queue/land_steps.h"
@@ -126,9 +127,9 @@ static bool check_afresh(struct fresh_world *w, struct fresh_clone *c)
     if (!fresh_check_is_due(facts))
         return true;
 
-    int result = w->is_broken ? STRATA_BYPASS_FAILS : STRATA_BYPASS_PASSES;
+    int result = w->is_broken ? ST_BYPASS_FAILS : ST_BYPASS_PASSES;
     if (w->has_outage)
-        result = STRATA_BYPASS_UNCHECKED;
+        result = ST_BYPASS_UNCHECKED;
     else
         c->has_warm_work = false;
 
@@ -144,13 +145,13 @@ static bool check_afresh(struct fresh_world *w, struct fresh_clone *c)
     if (orders.discards_worktrees)
         c->build = NO_BUILD;
     require(w->failed_commit == 0 || c->build == NO_BUILD, "no build outlives a failure");
-    require(result != STRATA_BYPASS_FAILS || w->fix != NO_FIX_TASK, "a failure is pending");
+    require(result != ST_BYPASS_FAILS || w->fix != NO_FIX_TASK, "a failure is pending");
 
-    if (result == STRATA_BYPASS_PASSES) {
+    if (result == ST_BYPASS_PASSES) {
         w->failed_commit = 0;
         w->fix = NO_FIX_TASK;
     }
-    return result == STRATA_BYPASS_PASSES;
+    return result == ST_BYPASS_PASSES;
 }
 
 /* As in leader_process.c, before an agent starts. */

@@ -147,7 +147,7 @@ struct night_lander {
     struct night_attempt attempt;
     enum night_lander_phase phase;
     uint64_t wakes_ms;
-    bool shows_task;          /* to strata_lander_get() */
+    bool shows_task;          /* to st_lander_get() */
     uint32_t leading, lapsed; /* the tasks with precedence, and the lapses that it has not read */
 
     /* What the leader has not heard yet, in this order. */

@@ -7,6 +7,7 @@
  * Git, the forge and the record of runner/merge_queue/land_pull_request.c are a model. Each order of an attempt is one
  * move, so a kill or a lapse of the turn can come between any two.
  */
+#include "api/internal/pull_requests.h"
 #include "base/pure/buffer.h"
 #include "engine/causal/stage.h"
 #include "runner/merge_queue/land_steps.h"
@@ -114,7 +115,7 @@ static struct land_step_event store(struct request_world *w, struct request_land
 static struct land_step_event read_request(const struct request_world *w, struct request_lander *l)
 {
     l->record = w->record;
-    if (l->record.state == STRATA_REQUEST_NONE || l->record.state == STRATA_REQUEST_MERGED)
+    if (l->record.state == ST_PULL_REQUEST_NONE || l->record.state == ST_PULL_REQUEST_MERGED)
         return answer(LAND_ABSENT);
     return answer(l->record.work == l->token ? LAND_OK : LAND_OUTDATED);
 }
@@ -160,8 +161,8 @@ static struct land_step_event confirm(struct request_world *w, const struct requ
 static int state_for(enum landing_reason reason)
 {
     if (reason == LANDING_REQUEST_CLOSED)
-        return STRATA_REQUEST_CLOSED;
-    return reason == LANDING_REQUEST_OPEN ? STRATA_REQUEST_WAITING : STRATA_REQUEST_UNCONFIRMED;
+        return ST_PULL_REQUEST_CLOSED;
+    return reason == LANDING_REQUEST_OPEN ? ST_PULL_REQUEST_WAITING : ST_PULL_REQUEST_UNCONFIRMED;
 }
 
 static struct land_step_event end(struct request_world *w, const struct request_lander *l,
@@ -199,13 +200,13 @@ static struct land_step_event obey(struct request_world *w, unsigned who)
     case LAND_NOTE_PUSH:
         l->record.work = l->token;
         l->record.base = l->base;
-        return store(w, l, STRATA_REQUEST_PUSHED);
+        return store(w, l, ST_PULL_REQUEST_PUSHED);
     case LAND_CONFIRM:
         return confirm(w, l);
     case LAND_RETIRE:
         l->record.retired++;
         require(l->record.retired < BRANCHES, "only a mishap makes a task need another branch");
-        return store(w, l, STRATA_REQUEST_MERGED);
+        return store(w, l, ST_PULL_REQUEST_MERGED);
     case LAND_AWAIT:
         return store(w, l, state_for(l->steps.order.reason));
     case LAND_END_TASK:
@@ -323,8 +324,8 @@ static bool answer_case(struct request_world *w, unsigned who)
 {
     (void)who;
     struct request_record *r = &w->record;
-    bool is_case = r->state == STRATA_REQUEST_CLOSED || r->state == STRATA_REQUEST_UNCONFIRMED;
-    r->state = STRATA_REQUEST_NONE;
+    bool is_case = r->state == ST_PULL_REQUEST_CLOSED || r->state == ST_PULL_REQUEST_UNCONFIRMED;
+    r->state = ST_PULL_REQUEST_NONE;
     r->retired++;
     return is_case && r->token == w->token && w->stage == STRATA_STAGE_LANDING;
 }

@@ -1,4 +1,5 @@
 /* open.c - opening and closing a workspace. */
+#include "api/internal/merge_queue.h"
 #include "api/workspace.h"
 
 #include "api/arrived_work.h"
@@ -226,7 +227,7 @@ void strata_close(strata *s)
     if (!was_idle_at_fork(s)) {
         if (st_handle_enter(s).is_refused)
             return;
-        strata_lander_end(s);
+        st_lander_end(s);
         st_presence_leave(s);
     }
 

@@ -4,17 +4,12 @@
  */
 #undef NDEBUG
 #include <assert.h>
-#include <stdio.h>
 #include <strata.h>
 #include <string.h>
 
 #define OK(call)   assert((call) == STRATA_OK)
 #define SAME(a, b) assert(strcmp(a, b) == 0)
-#define COMMIT     "0123456789012345678901234567890123456789"
 
-static_assert(STRATA_BYPASS_UNCHECKED == 0 && STRATA_BYPASS_PASSES == 1 &&
-                  STRATA_BYPASS_FAILS == 2 && STRATA_BYPASS_NO_CHECK == 3,
-              "checks of a bypass");
 static_assert(STRATA_STAGE_WAITING == 0 && STRATA_STAGE_DEFERRED == 1 && STRATA_STAGE_READY == 2 &&
                   STRATA_STAGE_CLAIMED == 3 && STRATA_STAGE_DUPLICATE == 4 &&
                   STRATA_STAGE_HELD == 5 && STRATA_STAGE_ASKING == 6 &&
@@ -85,57 +80,12 @@ static void use_settings(strata *s)
     assert(count == 1);
 }
 
-static void use_checked_end(strata *s)
-{
-    char id[STRATA_TASK_SIZE];
-    strata_task_new added = {.size = sizeof added, .title = "checked"};
-    OK(strata_task_add(s, &added, 0, id, NULL));
-    assert(strata_landing_end_checked(s, id, 1, NULL, NULL) == STRATA_CONFLICT);
-    OK(strata_landing_note_move(s, id));
-
-    SAME(STRATA_LANDING_BASES, "work_bases");
-    SAME(STRATA_LANDING_AS_ONE, "as_one");
-}
-
-static int count_bypass(void *count, const strata_landing_bypass *bypass)
-{
-    SAME(bypass->target, "main");
-    assert(bypass->check == STRATA_BYPASS_FAILS);
-    ++*(int *)count;
-    return 0;
-}
-
-static void use_bypasses(strata *s)
+static void use_waiver(strata *s)
 {
     char id[STRATA_TASK_SIZE];
     strata_task_new added = {.size = sizeof added, .title = "moved main"};
     OK(strata_task_add(s, &added, 0, id, NULL));
     assert(strata_landing_waive(s, id) == STRATA_CONFLICT);
-
-    strata_landing_bypass bypass = {.size = sizeof bypass,
-                                    .task = id,
-                                    .agent = "bob",
-                                    .target = "main",
-                                    .commits = COMMIT " a subject\n",
-                                    .commit = COMMIT,
-                                    .check = STRATA_BYPASS_FAILS};
-    OK(strata_landing_bypass_open(s, &bypass));
-
-    int count = 0;
-    OK(strata_landing_bypass_each(s, count_bypass, &count));
-    assert(count == 1);
-
-    bool was_open = false;
-    OK(strata_landing_bypass_close(s, id, &was_open));
-    assert(was_open);
-}
-
-static int count_file(void *count, const strata_uncommitted *file)
-{
-    SAME(file->path, "new");
-    assert(!file->is_staged && !file->is_in_conflict && !file->is_recorded);
-    ++*(int *)count;
-    return 0;
 }
 
 static void use_readers(strata *s)
@@ -149,12 +99,6 @@ static void use_readers(strata *s)
     OK(strata_task_end_get(s, "1", &end, &is_group));
     SAME(end, "");
     assert(!is_group);
-
-    FILE *file = fopen("new", "w");
-    assert(file != NULL && fclose(file) == 0);
-    int count = 0;
-    OK(strata_uncommitted_each(s, count_file, &count));
-    assert(count == 1);
 }
 
 static void use_person(strata *s)
@@ -164,31 +108,6 @@ static void use_person(strata *s)
     OK(strata_person_check(s, &op));
     assert(!strata_person_asks(s, true));
     assert(strata_person_asks(s, false));
-}
-
-static int read_halt(void *read, const strata_landing_halt *halt)
-{
-    SAME(halt->target, "origin/main");
-    strata_landing_halt *flags = read;
-    flags->push_refused = halt->push_refused;
-    flags->fetch_failed = halt->fetch_failed;
-    return 0;
-}
-
-static void use_halt(strata *s, bool push_refused, bool fetch_failed)
-{
-    strata_landing_halt halt = {.size = sizeof halt,
-                                .target = "origin/main",
-                                .kind = STRATA_HOLD_CANNOT,
-                                .text = "Git fails",
-                                .push_refused = push_refused,
-                                .fetch_failed = fetch_failed};
-    OK(strata_landing_hold(s, &halt));
-
-    strata_landing_halt read = {.push_refused = !push_refused, .fetch_failed = !fetch_failed};
-    OK(strata_landing_hold_each(s, read_halt, &read));
-    assert(read.push_refused == push_refused && read.fetch_failed == fetch_failed);
-    OK(strata_landing_resume(s, "origin/main"));
 }
 
 int main(void)
@@ -202,13 +121,9 @@ int main(void)
                    &error));
     use_stages(s);
     use_settings(s);
-    use_checked_end(s);
-    use_bypasses(s);
+    use_waiver(s);
     use_readers(s);
     use_person(s);
-    use_halt(s, true, false);
-    use_halt(s, false, true);
-    use_halt(s, false, false);
     strata_close(s);
     return 0;
 }

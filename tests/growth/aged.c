@@ -8,6 +8,7 @@
  *   rewritten the same, and each tenth time a note was added
  */
 #include "api/handle/handle.h"
+#include "api/internal/merge_queue.h"
 #include "base/os/env.h"
 
 #include <stdio.h>
@@ -66,7 +67,7 @@ static void hand_in(unsigned long count, bool lands)
 
         strata_landing l;
         ok(strata_landing_get(s, id, &l));
-        ok(strata_landing_end(s, id, l.token, STRATA_LANDED, NULL, NULL));
+        ok(st_landing_end_checked(s, id, l.token, NULL, NULL));
     }
 }
 

@@ -5,6 +5,9 @@
 #include "actions/output/pull_request_output.h"
 #include "actions/output/task_output.h"
 #include "api/internal/front_rules.h"
+#include "api/internal/landing_exceptions.h"
+#include "api/internal/merge_queue.h"
+#include "api/internal/pull_requests.h"
 #include "base/os/utf8_snprintf.h"
 
 /* The lines at the end of a running check's output that an overview has, and their bytes at most. */
@@ -252,10 +255,10 @@ static int add_entry(void *queue, const strata_landing *l)
     return json_array_append_new(queue, entry) == 0 ? 0 : STRATA_NO_MEMORY;
 }
 
-static int add_hold(void *holds, const strata_landing_halt *halt)
+static int add_hold(void *holds, const struct st_landing_halt *halt)
 {
     static const char *const kinds[] = {
-        [STRATA_HOLD_RED] = "red", [STRATA_HOLD_CANNOT] = "cannot", [STRATA_HOLD_EDITS] = "edits"};
+        [ST_HOLD_RED] = "red", [ST_HOLD_CANNOT] = "cannot", [ST_HOLD_EDITS] = "edits"};
     json_t *hold = json_pack("{s:s,s:s,s:s,s:s,s:o,s:I}", "target", halt->target, "kind",
                              kinds[halt->kind], "task", halt->task, "commit", halt->commit, "text",
                              out_json_text(halt->text, strlen(halt->text)), "since_ms",
@@ -289,7 +292,7 @@ static bool is_behind_a_turn(const char *step)
     return strncmp(step, OUT_LANDING_BEHIND, strlen(OUT_LANDING_BEHIND)) == 0;
 }
 
-static void add_step(strata *s, json_t *entry, const strata_lander *lander)
+static void add_step(strata *s, json_t *entry, const struct st_lander *lander)
 {
     (void)json_object_set_new(entry, "step", out_json_text(lander->step, strlen(lander->step)));
     (void)json_object_set_new(entry, "step_since_ms", json_integer((json_int_t)lander->since_ms));
@@ -312,7 +315,7 @@ static bool is_held(const json_t *overview, const char *target)
     return false;
 }
 
-static int note_guarded(void *tasks, const strata_landing_guarded *work)
+static int note_guarded(void *tasks, const struct st_landing_guarded *work)
 {
     json_t *files = json_string(out_excerpt(work->files).text);
     return json_object_set_new(tasks, work->task, files) == 0 ? 0 : STRATA_NO_MEMORY;
@@ -321,12 +324,12 @@ static int note_guarded(void *tasks, const strata_landing_guarded *work)
 int out_landing_guarded(strata *s, json_t **tasks)
 {
     *tasks = json_object();
-    return strata_landing_guarded_each(s, note_guarded, *tasks);
+    return st_landing_guarded_each(s, note_guarded, *tasks);
 }
 
 static enum landing_obstacle obstacle_of(const json_t *overview, const json_t *entry,
                                          const json_t *guarded,
-                                         const strata_landing_request *request)
+                                         const struct st_landing_request *request)
 {
     const json_t *rule = json_object_get(entry, "rule");
     if (out_json_get(entry, "step")[0] != '\0')
@@ -335,7 +338,7 @@ static enum landing_obstacle obstacle_of(const json_t *overview, const json_t *e
         return LANDING_OBSTACLE_GUARD;
 
     bool request_has_ended =
-        request->state == STRATA_REQUEST_CLOSED || request->state == STRATA_REQUEST_UNCONFIRMED;
+        request->state == ST_PULL_REQUEST_CLOSED || request->state == ST_PULL_REQUEST_UNCONFIRMED;
     if (out_request_rests(request))
         return request_has_ended ? LANDING_OBSTACLE_REQUEST_ENDED : LANDING_OBSTACLE_REQUEST;
     if (!is_true(rule, "known"))
@@ -347,7 +350,7 @@ static enum landing_obstacle obstacle_of(const json_t *overview, const json_t *e
 
 /* What the entry waits for. */
 static json_t *progress_of(const json_t *overview, const json_t *entry,
-                           enum landing_obstacle obstacle, const strata_landing_request *request)
+                           enum landing_obstacle obstacle, const struct st_landing_request *request)
 {
     switch (obstacle) {
     case LANDING_OBSTACLE_GUARD:
@@ -380,11 +383,11 @@ static json_t *progress_of(const json_t *overview, const json_t *entry,
 }
 
 /* Makes the overview around these entries. `obstacles` gets that of each task, unless it is NULL. */
-static int complete_overview(strata *s, json_t *queue, const strata_lander *lander,
+static int complete_overview(strata *s, json_t *queue, const struct st_lander *lander,
                              json_t *obstacles, json_t **out)
 {
     json_auto_t *holds = json_array();
-    int code = strata_landing_hold_each(s, add_hold, holds);
+    int code = st_landing_hold_each(s, add_hold, holds);
     if (code != STRATA_OK)
         return code;
 
@@ -399,9 +402,9 @@ static int complete_overview(strata *s, json_t *queue, const strata_lander *land
     *out = json_pack("{s:b,s:O,s:O}", "lander_runs", lander->runs, "holds", holds, "queue", queue);
     for (size_t i = 0; *out != NULL && i < json_array_size(queue); i++) {
         json_t *entry = json_array_get(queue, i);
-        strata_landing_request request = {0};
-        (void)strata_landing_request_get(s, out_json_get(entry, "id"), &request);
-        if (request.is_current && request.state != STRATA_REQUEST_NONE)
+        struct st_landing_request request = {0};
+        (void)st_landing_request_get(s, out_json_get(entry, "id"), &request);
+        if (request.is_current && request.state != ST_PULL_REQUEST_NONE)
             (void)json_object_set_new(entry, "request", out_json_request(&request));
 
         enum landing_obstacle obstacle = obstacle_of(*out, entry, guarded, &request);
@@ -415,12 +418,12 @@ static int complete_overview(strata *s, json_t *queue, const strata_lander *land
 int out_landing_overview(strata *s, json_t **out)
 {
     json_auto_t *queue = json_array();
-    strata_lander lander = {0};
+    struct st_lander lander = {0};
     *out = NULL;
 
     int code = strata_landing_each(s, add_entry, queue);
     if (code == STRATA_OK)
-        code = strata_lander_get(s, &lander);
+        code = st_lander_get(s, &lander);
     return code == STRATA_OK ? complete_overview(s, queue, &lander, NULL, out) : code;
 }
 
@@ -454,13 +457,13 @@ static int add_few_entries(strata *s, json_t *queue, const char *running, const 
 int out_landing_glance(strata *s, const char *id, json_t **out)
 {
     json_auto_t *queue = json_array();
-    strata_lander lander = {0};
+    struct st_lander lander = {0};
     uint64_t count = 0;
     *out = NULL;
 
     int code = strata_landing_count(s, &count);
     if (code == STRATA_OK)
-        code = strata_lander_get(s, &lander);
+        code = st_lander_get(s, &lander);
     if (code == STRATA_OK && count > 0)
         code = add_few_entries(s, queue, lander.task, id);
     if (code == STRATA_OK)
@@ -478,9 +481,9 @@ int out_landing_obstacle(strata *s, const char *id, enum landing_obstacle *obsta
     json_auto_t *queue = json_array();
     json_auto_t *obstacles = json_object();
     json_auto_t *overview = NULL;
-    strata_lander lander = {0};
+    struct st_lander lander = {0};
 
-    int code = strata_lander_get(s, &lander);
+    int code = st_lander_get(s, &lander);
     if (code == STRATA_OK)
         code = add_entry_of(s, queue, lander.task);
     if (code == STRATA_OK)

@@ -2,24 +2,26 @@
 #include "actions/output/pull_request_output.h"
 
 #include "actions/output/task_output.h"
+#include "api/internal/merge_queue.h"
+#include "api/internal/pull_requests.h"
 
-bool out_request_rests(const strata_landing_request *request)
+bool out_request_rests(const struct st_landing_request *request)
 {
     int state = request->state;
-    bool is_case = state == STRATA_REQUEST_CLOSED || state == STRATA_REQUEST_UNCONFIRMED;
+    bool is_case = state == ST_PULL_REQUEST_CLOSED || state == ST_PULL_REQUEST_UNCONFIRMED;
     return request->is_current &&
-           (is_case || state == STRATA_REQUEST_QUEUED || state == STRATA_REQUEST_WAITING);
+           (is_case || state == ST_PULL_REQUEST_QUEUED || state == ST_PULL_REQUEST_WAITING);
 }
 
-json_t *out_request_progress(const strata_landing_request *request)
+json_t *out_request_progress(const struct st_landing_request *request)
 {
     switch (request->state) {
-    case STRATA_REQUEST_QUEUED:
+    case ST_PULL_REQUEST_QUEUED:
         return json_string("waits until fewer pull requests are open");
-    case STRATA_REQUEST_CLOSED:
+    case ST_PULL_REQUEST_CLOSED:
         return out_json_line("its pull request %s was closed; see `strata pending`",
                              request->address);
-    case STRATA_REQUEST_UNCONFIRMED:
+    case ST_PULL_REQUEST_UNCONFIRMED:
         return out_json_line("its pull request %s is reported as merged, but %s lacks its change; "
                              "see `strata pending`",
                              request->address, request->target);
@@ -28,9 +30,9 @@ json_t *out_request_progress(const strata_landing_request *request)
     }
 }
 
-json_t *out_json_request(const strata_landing_request *request)
+json_t *out_json_request(const struct st_landing_request *request)
 {
-    return json_pack("{s:s,s:o,s:o,s:o}", "state", strata_landing_request_word(request->state),
+    return json_pack("{s:s,s:o,s:o,s:o}", "state", st_landing_request_word(request->state),
                      "address", out_json_text_or_null(request->address), "branch",
                      out_json_text_or_null(request->branch), "commit",
                      out_json_text_or_null(request->commit));
@@ -41,10 +43,10 @@ struct request_listing {
     json_t *list;
 };
 
-static int add_if_open(void *arg, const strata_landing_request *request)
+static int add_if_open(void *arg, const struct st_landing_request *request)
 {
     const struct request_listing *listing = arg;
-    if (request->address[0] == '\0' || request->state > STRATA_REQUEST_CHANGES)
+    if (request->address[0] == '\0' || request->state > ST_PULL_REQUEST_CHANGES)
         return STRATA_OK;
 
     /* No lander asks about that of a finished task, so it may be closed by now. */
@@ -61,11 +63,11 @@ static int add_if_open(void *arg, const strata_landing_request *request)
 int out_requests_open(strata *s, json_t **list)
 {
     *list = json_array();
-    return strata_landing_request_each(s, add_if_open, &(struct request_listing){s, *list});
+    return st_landing_request_each(s, add_if_open, &(struct request_listing){s, *list});
 }
 
-bool out_halt_is_for_forge(const strata_landing_halt *halt)
+bool out_halt_is_for_forge(const struct st_landing_halt *halt)
 {
-    return halt->kind == STRATA_HOLD_CANNOT &&
+    return halt->kind == ST_HOLD_CANNOT &&
            strncmp(halt->text, OUT_VIA_FAILS, strlen(OUT_VIA_FAILS)) == 0;
 }

@@ -1,22 +1,22 @@
 /* kind_bypass.c - the case of a task whose agent has moved the target by itself. */
 #include "actions/output/escapes_and_times.h"
 #include "actions/pending/cases_internal.h"
+#include "api/internal/landing_exceptions.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
 
 static const struct {
     const char *name, *title, *meaning;
 } checks[] = {
-    [STRATA_BYPASS_UNCHECKED] =
-        {"unknown", "the check could not run",
-         "these commits were not checked, and the target branch may be broken"},
-    [STRATA_BYPASS_PASSES] = {"passes", "the check passes",
-                              "these commits skipped the check and the review, but the target "
-                              "branch passes the check with them"},
-    [STRATA_BYPASS_FAILS] = {"fails", "the check fails",
-                             "the target branch is broken, so only work that fixes it can land"},
-    [STRATA_BYPASS_NO_CHECK] = {"none", "there is no check",
-                                "these commits were not reviewed, and nothing has tested them"},
+    [ST_BYPASS_UNCHECKED] = {"unknown", "the check could not run",
+                             "these commits were not checked, and the target branch may be broken"},
+    [ST_BYPASS_PASSES] = {"passes", "the check passes",
+                          "these commits skipped the check and the review, but the target "
+                          "branch passes the check with them"},
+    [ST_BYPASS_FAILS] = {"fails", "the check fails",
+                         "the target branch is broken, so only work that fixes it can land"},
+    [ST_BYPASS_NO_CHECK] = {"none", "there is no check",
+                            "these commits were not reviewed, and nothing has tested them"},
 };
 
 static json_t *commits_json(const char *lines)
@@ -25,8 +25,8 @@ static json_t *commits_json(const char *lines)
     for (struct st_str rest = st_str_of(lines); rest.n > 0;) {
         struct st_str subject = st_take_until(&rest, '\n');
         struct st_str hash = st_take_until(&subject, ' ');
-        bool is_unsure = st_take_text(&hash, STRATA_BYPASS_UNSURE);
-        bool is_lost = st_take_text(&hash, STRATA_BYPASS_LOST);
+        bool is_unsure = st_take_text(&hash, ST_BYPASS_UNSURE);
+        bool is_lost = st_take_text(&hash, ST_BYPASS_LOST);
 
         json_t *one = json_pack("{s:o,s:o}", "commit", out_json_text(hash.p, hash.n), "subject",
                                 out_json_text(subject.n > 0 ? subject.p : "", subject.n));
@@ -47,7 +47,7 @@ static size_t count_with(const json_t *commits, const char *mark)
     return count;
 }
 
-static json_t *title_of(const strata_landing_bypass *b, const json_t *commits)
+static json_t *title_of(const struct st_landing_bypass *b, const json_t *commits)
 {
     const char *check = checks[b->check].title;
     size_t lost = count_with(commits, "lost");
@@ -64,7 +64,7 @@ static json_t *title_of(const strata_landing_bypass *b, const json_t *commits)
         verb, count, count == 1 ? "" : "s", b->agent, b->task, check);
 }
 
-static int add_bypass(void *all, const strata_landing_bypass *b)
+static int add_bypass(void *all, const struct st_landing_bypass *b)
 {
     json_t *commits = commits_json(b->commits);
     json_t *title = title_of(b, commits);
@@ -78,12 +78,12 @@ static int add_bypass(void *all, const strata_landing_bypass *b)
 
 int bypass_cases_find(struct case_search *all)
 {
-    return strata_landing_bypass_each(all->s, add_bypass, all);
+    return st_landing_bypass_each(all->s, add_bypass, all);
 }
 
-static int note_failure(void *failures, const strata_landing_bypass *b)
+static int note_failure(void *failures, const struct st_landing_bypass *b)
 {
-    if (b->check != STRATA_BYPASS_FAILS)
+    if (b->check != ST_BYPASS_FAILS)
         return 0;
     return json_object_set_new(failures, b->commit, json_true()) == 0 ? 0 : STRATA_NO_MEMORY;
 }
@@ -91,12 +91,12 @@ static int note_failure(void *failures, const strata_landing_bypass *b)
 int bypass_cases_failures(strata *s, json_t **out)
 {
     *out = json_object();
-    return strata_landing_bypass_each(s, note_failure, *out);
+    return st_landing_bypass_each(s, note_failure, *out);
 }
 
 int bypass_case_weigh(strata *s, struct found_case *c)
 {
-    bool fails = strcmp(out_json_get(c->evidence, "check"), checks[STRATA_BYPASS_FAILS].name) == 0;
+    bool fails = strcmp(out_json_get(c->evidence, "check"), checks[ST_BYPASS_FAILS].name) == 0;
     return fails ? landing_case_blocks_queue(s, c) : STRATA_OK;
 }
 

@@ -2,8 +2,9 @@
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/task_output.h"
 #include "actions/pending/cases_internal.h"
+#include "api/internal/landing_exceptions.h"
 
-static int add_guarded(void *all, const strata_landing_guarded *work)
+static int add_guarded(void *all, const struct st_landing_guarded *work)
 {
     json_t *title = out_json_line("task %s touches guarded files: %s", work->task,
                                   out_excerpt(work->files).text);
@@ -14,7 +15,7 @@ static int add_guarded(void *all, const strata_landing_guarded *work)
 
 int guarded_cases_find(struct case_search *all)
 {
-    return strata_landing_guarded_each(all->s, add_guarded, all);
+    return st_landing_guarded_each(all->s, add_guarded, all);
 }
 
 int guarded_case_describe(strata *s, struct found_case *c)

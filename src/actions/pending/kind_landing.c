@@ -5,6 +5,7 @@
 #include "actions/output/pull_request_output.h"
 #include "actions/output/task_output.h"
 #include "actions/pending/cases_internal.h"
+#include "api/internal/merge_queue.h"
 #include "base/git/git.h"
 #include "engine/core/own_entities.h"
 #include "engine/core/stored_phrases.h"
@@ -13,28 +14,27 @@
 #define ONLY_CHECKED "(checks)"
 
 /* The text then begins "AGENT holds the lock NAME, "; see runner/merge_queue/land_lock.c. */
-static bool is_for_lock(const strata_landing_halt *halt)
+static bool is_for_lock(const struct st_landing_halt *halt)
 {
     struct st_str text = st_str_of(halt->text);
     struct st_str clause = st_take_until(&text, ',');
     static const char words[] = ST_PHRASE_HOLDS_LOCK ST_LAND_LOCK_PREFIX;
-    return halt->kind == STRATA_HOLD_CANNOT &&
-           memmem(clause.p, clause.n, words, strlen(words)) != NULL;
+    return halt->kind == ST_HOLD_CANNOT && memmem(clause.p, clause.n, words, strlen(words)) != NULL;
 }
 
-static bool is_for_missing_branch(const strata_landing_halt *halt)
+static bool is_for_missing_branch(const struct st_landing_halt *halt)
 {
-    return halt->kind == STRATA_HOLD_CANNOT &&
+    return halt->kind == ST_HOLD_CANNOT &&
            strstr(halt->text, ST_GIT_NO_REMOTE_REF "refs/heads/") != NULL;
 }
 
-static bool is_for_signing(const strata_landing_halt *halt)
+static bool is_for_signing(const struct st_landing_halt *halt)
 {
     struct st_str text = st_str_of(halt->text);
     return st_take_text(&text, ST_PHRASE_CANNOT_SIGN);
 }
 
-static json_t *lock_title(const strata_landing_halt *halt)
+static json_t *lock_title(const struct st_landing_halt *halt)
 {
     int size = (int)strcspn(halt->text, ",");
     if (halt->target[0] == '\0')
@@ -42,12 +42,12 @@ static json_t *lock_title(const strata_landing_halt *halt)
     return out_json_line("nothing can land on %s: %.*s", halt->target, size, halt->text);
 }
 
-static json_t *title_of(const strata_landing_halt *halt)
+static json_t *title_of(const struct st_landing_halt *halt)
 {
     const char *target = halt->target;
-    if (halt->kind == STRATA_HOLD_RED)
+    if (halt->kind == ST_HOLD_RED)
         return out_json_line("%s itself fails the check", target);
-    if (halt->kind == STRATA_HOLD_EDITS)
+    if (halt->kind == ST_HOLD_EDITS)
         return out_json_line("uncommitted edits keep tasks from landing on %s", target);
     if (halt->push_refused)
         return out_json_line("nothing can land on %s: the remote refuses the push", target);
@@ -67,19 +67,19 @@ static json_t *title_of(const strata_landing_halt *halt)
 }
 
 /* That for a refused push needs the rules, which cannot be read within a listing. So it comes later. */
-static const char *advice_of(const strata_landing_halt *halt)
+static const char *advice_of(const struct st_landing_halt *halt)
 {
     if (halt->push_refused)
         return "";
     if (halt->fetch_failed)
         return "check the network, the remote's address and your login. A run waits for up to six "
                "hours, and continues when the remote is back. No work is lost";
-    if (halt->kind == STRATA_HOLD_RED)
+    if (halt->kind == ST_HOLD_RED)
         return "commit a fix to the target branch, or add a task for it: work that passes the "
                "check still lands. If the check passes in your own worktree, it needs files that "
                "Git does not have: install them with `strata rules --setup COMMAND`, or name them "
                "in .worktreeinclude";
-    if (halt->kind == STRATA_HOLD_EDITS)
+    if (halt->kind == ST_HOLD_EDITS)
         return "commit or stash the edits; Strata never discards them";
     if (out_halt_is_for_forge(halt))
         return "check that the forge is up, and that `strata land` has a login or a token for it. "
@@ -101,10 +101,10 @@ struct halt_search {
     json_t *explained; /* the commits whose failure the case of a bypass tells of */
 };
 
-static int add_halt(void *arg, const strata_landing_halt *halt)
+static int add_halt(void *arg, const struct st_landing_halt *halt)
 {
     const struct halt_search *search = arg;
-    if (halt->kind == STRATA_HOLD_RED && json_object_get(search->explained, halt->commit) != NULL)
+    if (halt->kind == ST_HOLD_RED && json_object_get(search->explained, halt->commit) != NULL)
         return STRATA_OK;
 
     json_t *evidence =
@@ -124,7 +124,7 @@ static int find_halts(struct case_search *all)
         return code;
 
     size_t first = all->count;
-    code = strata_landing_hold_each(all->s, add_halt, &(struct halt_search){all, explained});
+    code = st_landing_hold_each(all->s, add_halt, &(struct halt_search){all, explained});
 
     /* Each new try writes the halt again, with its own commit and output. */
     for (size_t i = first; i < all->count && code == STRATA_OK; i++) {

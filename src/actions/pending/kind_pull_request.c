@@ -4,9 +4,10 @@
 #include "actions/output/task_output.h"
 #include "actions/pending/cases_internal.h"
 #include "api/internal/pull_request_notes.h"
+#include "api/internal/pull_requests.h"
 #include "base/util/text_scan.h"
 
-static int add_notice(struct case_search *all, const strata_landing_request *request)
+static int add_notice(struct case_search *all, const struct st_landing_request *request)
 {
     ST_AUTO(st_buf_release) struct st_buf notice = st_buf_new();
     int code = st_request_open_notice(all->s, request, &notice);
@@ -20,10 +21,10 @@ static int add_notice(struct case_search *all, const strata_landing_request *req
     return case_add(all, CASE_REQUEST, NULL, request->task, request->since_ms, title, evidence);
 }
 
-static int add_request(void *all, const strata_landing_request *request)
+static int add_request(void *all, const struct st_landing_request *request)
 {
-    bool is_closed = request->state == STRATA_REQUEST_CLOSED;
-    if (!request->is_current || (!is_closed && request->state != STRATA_REQUEST_UNCONFIRMED))
+    bool is_closed = request->state == ST_PULL_REQUEST_CLOSED;
+    if (!request->is_current || (!is_closed && request->state != ST_PULL_REQUEST_UNCONFIRMED))
         return add_notice(all, request);
 
     json_t *title = NULL;
@@ -39,7 +40,7 @@ static int add_request(void *all, const strata_landing_request *request)
 
 int pull_request_cases_find(struct case_search *all)
 {
-    return strata_landing_request_each(all->s, add_request, all);
+    return st_landing_request_each(all->s, add_request, all);
 }
 
 int pull_request_case_describe(strata *s, struct found_case *c)

@@ -3,6 +3,7 @@
 
 #include "actions/output/task_output.h"
 #include "actions/remote/remote_step.h"
+#include "api/internal/worker_attempts.h"
 #include "base/os/env.h"
 #include "engine/causal/stage.h"
 
@@ -244,7 +245,7 @@ int reach_task_not_now(strata *s, const char *id, uint64_t token, const char *wh
 int reach_task_set_aside(strata *s, const char *id, uint64_t token, const char **why)
 {
     if (s != NULL)
-        return strata_task_set_aside(s, id, token, why);
+        return st_task_set_aside(s, id, token, why);
 
     struct remote_request step = task_step("work aside", id, token);
     int code = step_run(&step);

@@ -1,6 +1,7 @@
 /* comment_review.c - the actions that steer the work of others: comment, accept, reject, move. */
 #include "actions/tasks/job_limits.h"
 #include "actions/tasks/task_answers.h"
+#include "api/internal/landing_exceptions.h"
 
 static const struct param param_comment = {
     .name = "text",
@@ -85,7 +86,7 @@ static int decide_review(struct action_call *call, bool accepts, const char *tex
         return action_usage(call, "say what has to change: strata reject %s \"...\"",
                             say_shown(id).text);
 
-    int code = is_guarded ? strata_landing_guarded_answer(call->s, id, accepts, person, text)
+    int code = is_guarded ? st_landing_guarded_answer(call->s, id, accepts, person, text)
                           : strata_task_review(call->s, id, accepts, person, text);
     return task_answer_changed(call, code, NULL);
 }

@@ -4,7 +4,9 @@
 #include "actions/output/landing_output.h"
 #include "actions/tasks/job_limits.h"
 #include "api/internal/front_sharing.h"
+#include "api/internal/merge_queue.h"
 #include "api/internal/pull_request_notes.h"
+#include "api/internal/pull_requests.h"
 #include "api/internal/unfinished_files.h"
 #include "base/util/text_scan.h"
 
@@ -88,8 +90,8 @@ const char *landing_uncommitted_note(struct action_call *call, const strata_task
 
 const char *landing_outlook(strata *s)
 {
-    strata_lander lander;
-    if (strata_lander_get(s, &lander) != STRATA_OK || lander.runs)
+    struct st_lander lander;
+    if (st_lander_get(s, &lander) != STRATA_OK || lander.runs)
         return "it is done when it has landed; if it cannot land, you get a message";
     if (strata_ledger_is_shared(s))
         return "it is done when it has landed, but the merge queue is not running on this machine; "
@@ -113,15 +115,15 @@ void landing_note_queue(struct action_call *call)
 
 static bool is_moving_target(strata *s, const char *id)
 {
-    strata_lander lander;
-    return strata_lander_get(s, &lander) == STRATA_OK && lander.runs &&
-           strcmp(lander.task, id) == 0 && strcmp(lander.step, "moving") == 0;
+    struct st_lander lander;
+    return st_lander_get(s, &lander) == STRATA_OK && lander.runs && strcmp(lander.task, id) == 0 &&
+           strcmp(lander.step, "moving") == 0;
 }
 
 const char *landing_code_stays(struct action_call *call, const char *id)
 {
     /* A lander may have been killed just after it has moved the target. */
-    (void)strata_landing_note_move(call->s, id);
+    (void)st_landing_note_move(call->s, id);
 
     strata_range range = {.size = sizeof range};
     strata_task t;
@@ -151,27 +153,27 @@ const char *landing_code_stays(struct action_call *call, const char *id)
 
 void landing_note_left_request(struct action_call *call, const char *id)
 {
-    strata_landing_request request;
-    if (strata_landing_request_get(call->s, id, &request) != STRATA_OK)
+    struct st_landing_request request;
+    if (st_landing_request_get(call->s, id, &request) != STRATA_OK)
         return;
 
-    if (request.address[0] != '\0' && request.state <= STRATA_REQUEST_CHANGES)
+    if (request.address[0] != '\0' && request.state <= ST_PULL_REQUEST_CHANGES)
         action_note(call, "Strata does not close its pull request, so that can still be merged: %s",
                     request.address);
 }
 
 const char *landing_open_notice(struct action_call *call, const char *id,
-                                strata_landing_request *request)
+                                struct st_landing_request *request)
 {
     ST_AUTO(st_buf_release) struct st_buf notice = st_buf_new();
-    bool is_read = strata_landing_request_get(call->s, id, request) == STRATA_OK &&
+    bool is_read = st_landing_request_get(call->s, id, request) == STRATA_OK &&
                    st_request_open_notice(call->s, request, &notice) == STRATA_OK;
     return is_read && notice.n > 0 ? action_format(call, "%s", notice.p) : NULL;
 }
 
 const char *landing_reason_with_notice(struct action_call *call, const char *id, const char *reason)
 {
-    strata_landing_request request;
+    struct st_landing_request request;
     const char *notice = landing_open_notice(call, id, &request);
     if (notice == NULL)
         return reason;

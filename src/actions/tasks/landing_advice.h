@@ -3,6 +3,7 @@
 #define ST_ACTIONS_LANDING_ADVICE_H
 
 #include "actions/dispatch/action.h"
+#include "api/internal/pull_requests.h"
 
 /* For `done`, before it ends the task: the files that its commit lacks, or NULL. The text lives as
  * long as the call. Ends what the library has lent. */
@@ -17,7 +18,7 @@ const char *landing_code_stays(struct action_call *call, const char *id);
 void landing_note_left_request(struct action_call *call, const char *id);
 /* The notice of the task's pull request that awaits an answer, or NULL. The text lives as long as the call. */
 const char *landing_open_notice(struct action_call *call, const char *id,
-                                strata_landing_request *request);
+                                struct st_landing_request *request);
 /* The comment for a task that is reopened: the reason, which may be NULL, and that notice. */
 const char *landing_reason_with_notice(struct action_call *call, const char *id,
                                        const char *reason);

@@ -2,7 +2,11 @@
 #include "actions/output/landing_output.h"
 #include "actions/tasks/landing_advice.h"
 #include "actions/tasks/task_answers.h"
+#include "api/commits/git_target.h"
+#include "api/internal/landing_exceptions.h"
+#include "api/internal/merge_queue.h"
 #include "api/internal/pull_request_notes.h"
+#include "api/internal/pull_requests.h"
 
 static const struct param param_held_target = {
     .name = "target",
@@ -30,7 +34,7 @@ struct hold_search {
     bool found;
 };
 
-static int find_hold(void *arg, const strata_landing_halt *halt)
+static int find_hold(void *arg, const struct st_landing_halt *halt)
 {
     struct hold_search *search = arg;
     search->found = strcmp(halt->target, search->target) == 0;
@@ -41,7 +45,7 @@ static int retry(struct action_call *call)
 {
     const char *target = action_text(call, &param_held_target);
     struct hold_search search = {.target = target != NULL ? target : ""};
-    int code = strata_landing_hold_each(call->s, find_hold, &search);
+    int code = st_landing_hold_each(call->s, find_hold, &search);
     if (code != STRATA_OK)
         return code;
     if (!search.found)
@@ -49,7 +53,7 @@ static int retry(struct action_call *call)
                              "`strata pending` shows which merge queues are paused",
                              "that merge queue is not paused");
 
-    code = strata_landing_resume(call->s, search.target);
+    code = st_landing_resume(call->s, search.target);
     return code == STRATA_OK ? action_pack(call, "{s:s}", "target", search.target) : code;
 }
 
@@ -68,14 +72,14 @@ static int settle_skipped(struct action_call *call)
 
 static int add_to_queue(struct action_call *call)
 {
-    strata_landing_request request;
+    struct st_landing_request request;
     const char *notice = landing_open_notice(call, action_text(call, &param_task), &request);
     if (notice != NULL) {
         int dismissed = st_request_note_set(call->s, ST_REQUEST_DISMISSED, request.task, notice);
         return task_answer_changed(call, dismissed, "keeps waiting for its pull request");
     }
 
-    int code = strata_landing_request_renew(call->s, action_text(call, &param_task));
+    int code = st_landing_request_renew(call->s, action_text(call, &param_task));
     if (code == STRATA_CONFLICT)
         return settle_skipped(call);
     return task_answer_changed(call, code, "gets a new pull request with the next `strata land`");
@@ -87,8 +91,7 @@ static int waive_landing(struct action_call *call, const char *id, const strata_
     (void)snprintf(commit, sizeof commit, "%s", l->commit);
     int code = strata_landing_waive(call->s, id);
     if (code == STRATA_OK && commit[0] != '\0')
-        action_note(call, "its commit has not landed, and stays at " STRATA_LANDING_PINS "%s",
-                    commit);
+        action_note(call, "its commit has not landed, and stays at " ST_LANDING_PINS "%s", commit);
     if (code == STRATA_OK)
         landing_note_left_request(call, action_text(call, &param_task));
     return task_answer_changed(call, code, "is done, without landing");
@@ -99,7 +102,7 @@ static int waive(struct action_call *call)
 {
     const char *id = action_text(call, &param_task);
     bool was_open;
-    int code = strata_landing_bypass_close(call->s, id, &was_open);
+    int code = st_landing_bypass_close(call->s, id, &was_open);
     if (code != STRATA_OK || was_open)
         return task_answer_changed(
             call, code, "has its pending item dismissed; the target branch is unchanged");

@@ -3,6 +3,7 @@
 
 #include "actions/output/plan_files.h"
 #include "actions/output/print_lines.h"
+#include "api/internal/worker_attempts.h"
 #include "base/util/alloc.h"
 #include "base/util/arena.h"
 #include "base/util/hash_map.h"
@@ -300,7 +301,7 @@ int planned_twice_check(strata *s, const strata_task_taken *taken,
 
     const char *why = NULL;
     if (code == STRATA_OK && x.count > 0)
-        code = strata_task_set_aside(s, taken->id, taken->token, &why);
+        code = st_task_set_aside(s, taken->id, taken->token, &why);
     *is_set_aside = why != NULL;
     return code;
 }

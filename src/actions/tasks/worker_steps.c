@@ -10,6 +10,7 @@
 #include "actions/output/task_output.h"
 #include "actions/tasks/partial_work.h"
 #include "actions/tasks/task_params.h"
+#include "api/internal/worker_attempts.h"
 #include "base/util/alloc.h"
 #include "engine/core/stored_phrases.h"
 
@@ -91,7 +92,7 @@ static int work_return(struct action_call *call)
 static int work_aside(struct action_call *call)
 {
     const char *why = NULL;
-    int code = strata_task_set_aside(call->s, id_of(call), token_of(call), &why);
+    int code = st_task_set_aside(call->s, id_of(call), token_of(call), &why);
     return code == STRATA_OK ? action_pack(call, "{s:s?}", "why", why) : code;
 }
 

@@ -63,8 +63,8 @@ bool st_git_target_fetch_pin(struct st_git *g, const struct st_git_target *targe
     if (st_git_has_commit(g, commit))
         return true;
 
-    char pin[sizeof STRATA_LANDING_PINS + ST_OBJECT_ID_SIZE];
-    (void)snprintf(pin, sizeof pin, STRATA_LANDING_PINS "%s", commit);
+    char pin[sizeof ST_LANDING_PINS + ST_OBJECT_ID_SIZE];
+    (void)snprintf(pin, sizeof pin, ST_LANDING_PINS "%s", commit);
     return target->remote[0] != '\0' && fetch(g, target, pin) == ST_OK &&
            st_git_has_commit(g, commit);
 }

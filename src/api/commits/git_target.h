@@ -7,6 +7,10 @@
 
 #define ST_GIT_REF_SIZE (STRATA_NAME_SIZE_MAX + 16)
 
+/* The commit of a landing task is pinned by this reference and its full id, also on the remote of a
+ * target such as "origin/main". */
+#define ST_LANDING_PINS "refs/strata-landing/"
+
 struct st_git_target {
     char remote[STRATA_NAME_SIZE_MAX + 1]; /* "": the branch is local */
     char branch[ST_GIT_REF_SIZE];          /* "refs/heads/main", here or on the remote */

@@ -2,6 +2,7 @@
 #ifndef ST_PULL_REQUEST_NOTES_H
 #define ST_PULL_REQUEST_NOTES_H
 
+#include "api/internal/pull_requests.h"
 #include "base/pure/buffer.h"
 #include "strata.h"
 
@@ -17,6 +18,6 @@ int st_request_note_get(strata *s, const char *kind, const char *task, struct st
 /* "" removes it. A repeat writes nothing. */
 int st_request_note_set(strata *s, const char *kind, const char *task, const char *text);
 /* The same as st_request_note_get() for the notice, but `out` is empty unless that awaits an answer. */
-int st_request_open_notice(strata *s, const strata_landing_request *request, struct st_buf *out);
+int st_request_open_notice(strata *s, const struct st_landing_request *request, struct st_buf *out);
 
 #endif

@@ -8,6 +8,7 @@
  *                                   an empty line
  *     OUTPUT
  */
+#include "api/internal/landing_exceptions.h"
 #include "api/landing/landing_state.h"
 
 #include "base/git/git.h"
@@ -22,10 +23,10 @@
 #define LINE_SIZE_MAX    300
 
 static const char *const check_words[] = {
-    [STRATA_BYPASS_UNCHECKED] = "unknown",
-    [STRATA_BYPASS_PASSES] = "passes",
-    [STRATA_BYPASS_FAILS] = "fails",
-    [STRATA_BYPASS_NO_CHECK] = "none",
+    [ST_BYPASS_UNCHECKED] = "unknown",
+    [ST_BYPASS_PASSES] = "passes",
+    [ST_BYPASS_FAILS] = "fails",
+    [ST_BYPASS_NO_CHECK] = "none",
 };
 #define CHECK_COUNT ((int)(sizeof check_words / sizeof *check_words))
 
@@ -83,7 +84,7 @@ static int read_value(strata *s, const char *attribute, struct st_buf *out)
     return st_lib_end_with(s, got);
 }
 
-static int make_value(strata *s, const strata_landing_bypass *bypass, struct st_str earlier,
+static int make_value(strata *s, const struct st_landing_bypass *bypass, struct st_str earlier,
                       struct st_buf *value)
 {
     ST_AUTO(st_buf_release) struct st_buf commits = st_buf_new();
@@ -102,7 +103,7 @@ static int make_value(strata *s, const strata_landing_bypass *bypass, struct st_
     return st_lib_fit(s, "output", st_str_of(bypass->output), ST_VALUE_SIZE_MAX - value->n, value);
 }
 
-static bool is_complete(const strata_landing_bypass *bypass)
+static bool is_complete(const struct st_landing_bypass *bypass)
 {
     bool has_texts = bypass->commit != NULL && bypass->commits != NULL && bypass->target != NULL;
     return has_texts && st_object_id_valid(bypass->commit) &&
@@ -111,7 +112,7 @@ static bool is_complete(const strata_landing_bypass *bypass)
            bypass->check < CHECK_COUNT;
 }
 
-int strata_landing_bypass_open(strata *s, const strata_landing_bypass *bypass)
+int st_landing_bypass_open(strata *s, const struct st_landing_bypass *bypass)
 {
     ST_ENTER(s);
     if (!is_complete(bypass))
@@ -129,7 +130,7 @@ int strata_landing_bypass_open(strata *s, const strata_landing_bypass *bypass)
     return code == STRATA_OK ? st_landing_case_write(s, attribute, st_buf_str(&value)) : code;
 }
 
-int strata_landing_bypass_close(strata *s, const char *id, bool *was_open)
+int st_landing_bypass_close(strata *s, const char *id, bool *was_open)
 {
     ST_ENTER(s);
     char attribute[ATTRIBUTE_SIZE];
@@ -146,7 +147,7 @@ int strata_landing_bypass_close(strata *s, const char *id, bool *was_open)
 
 struct bypass_listing {
     strata *s;
-    int (*visit)(void *arg, const strata_landing_bypass *bypass);
+    int (*visit)(void *arg, const struct st_landing_bypass *bypass);
     void *arg;
     int result;
 };
@@ -156,7 +157,7 @@ static int check_named(struct st_str word)
     for (int i = 0; i < CHECK_COUNT; i++)
         if (st_str_equal(word, st_str_of(check_words[i])))
             return i;
-    return STRATA_BYPASS_UNCHECKED;
+    return ST_BYPASS_UNCHECKED;
 }
 
 static struct st_str take_commits(struct st_str *text)
@@ -179,7 +180,7 @@ static enum st_code visit_bypass(void *arg, const struct st_attribute *a)
     struct st_arena *arena = &l->s->arena;
     struct st_str text = a->items[a->shown].value;
     struct st_str head = st_take_until(&text, '\n');
-    strata_landing_bypass b = {.size = sizeof b, .since_ms = a->items[a->shown].time.ms};
+    struct st_landing_bypass b = {.since_ms = a->items[a->shown].time.ms};
     b.task = st_arena_text(arena, task);
     b.agent = st_arena_text(arena, st_take_until(&head, ' '));
     b.check = check_named(st_take_until(&head, ' '));
@@ -195,9 +196,9 @@ static enum st_code visit_bypass(void *arg, const struct st_attribute *a)
     return l->result != 0 ? ST_SCAN_STOP : ST_OK;
 }
 
-int strata_landing_bypass_each(strata *s,
-                               int (*visit)(void *arg, const strata_landing_bypass *bypass),
-                               void *arg)
+int st_landing_bypass_each(strata *s,
+                           int (*visit)(void *arg, const struct st_landing_bypass *bypass),
+                           void *arg)
 {
     ST_ENTER(s);
     struct bypass_listing l = {.s = s, .visit = visit, .arg = arg};

@@ -5,6 +5,7 @@
  * with "-" for a missing word. If a remote refuses the push, " refused" follows the commit, and " away"
  * if it cannot be fetched. The target is only a name to show there: no lander takes it from a halt.
  */
+#include "api/internal/merge_queue.h"
 #include "api/landing/landing_state.h"
 
 #include <stdio.h>
@@ -14,9 +15,9 @@
 #define AWAY    "away"
 
 static const char *const kind_words[] = {
-    [STRATA_HOLD_RED] = "red",
-    [STRATA_HOLD_CANNOT] = "cannot",
-    [STRATA_HOLD_EDITS] = "edits",
+    [ST_HOLD_RED] = "red",
+    [ST_HOLD_CANNOT] = "cannot",
+    [ST_HOLD_EDITS] = "edits",
 };
 #define KIND_COUNT ((int)(sizeof kind_words / sizeof *kind_words))
 
@@ -96,14 +97,14 @@ static const char *word_or_dash(const char *word)
 }
 
 /* With the space before it. */
-static const char *word_of_remote(const strata_landing_halt *halt)
+static const char *word_of_remote(const struct st_landing_halt *halt)
 {
-    if (ST_HAS(halt, push_refused) && halt->push_refused)
+    if (halt->push_refused)
         return " " REFUSED;
-    return ST_HAS(halt, fetch_failed) && halt->fetch_failed ? " " AWAY : "";
+    return halt->fetch_failed ? " " AWAY : "";
 }
 
-int strata_landing_hold(strata *s, const strata_landing_halt *halt)
+int st_landing_hold(strata *s, const struct st_landing_halt *halt)
 {
     ST_ENTER(s);
     if (halt->kind < 0 || halt->kind >= KIND_COUNT)
@@ -116,7 +117,7 @@ int strata_landing_hold(strata *s, const strata_landing_halt *halt)
     return code == STRATA_OK ? write_halt(s, halt->target, st_buf_str(&value)) : code;
 }
 
-int strata_landing_resume(strata *s, const char *target)
+int st_landing_resume(strata *s, const char *target)
 {
     ST_ENTER(s);
     return write_halt(s, target, st_str_of(NULL));
@@ -124,7 +125,7 @@ int strata_landing_resume(strata *s, const char *target)
 
 struct halt_listing {
     strata *s;
-    int (*visit)(void *arg, const strata_landing_halt *h);
+    int (*visit)(void *arg, const struct st_landing_halt *h);
     void *arg;
     int result;
 };
@@ -146,7 +147,7 @@ static enum st_code visit_halt(void *arg, const struct st_attribute *a)
     struct st_str text = a->items[a->shown].value;
     struct st_str head = st_take_until(&text, '\n');
     struct st_str kind = st_take_until(&head, ' ');
-    strata_landing_halt halt = {.size = sizeof halt, .kind = STRATA_HOLD_CANNOT};
+    struct st_landing_halt halt = {.kind = ST_HOLD_CANNOT};
     for (int i = 0; i < KIND_COUNT; i++)
         if (st_str_equal(kind, st_str_of(kind_words[i])))
             halt.kind = i;
@@ -165,8 +166,8 @@ static enum st_code visit_halt(void *arg, const struct st_attribute *a)
     return l->result != 0 ? ST_SCAN_STOP : ST_OK;
 }
 
-int strata_landing_hold_each(strata *s, int (*visit)(void *arg, const strata_landing_halt *h),
-                             void *arg)
+int st_landing_hold_each(strata *s, int (*visit)(void *arg, const struct st_landing_halt *h),
+                         void *arg)
 {
     ST_ENTER(s);
     struct halt_listing l = {.s = s, .visit = visit, .arg = arg};

@@ -8,6 +8,8 @@
  *
  * The case only spares landers a second look. What lets the work land is the yes for its content.
  */
+#include "api/internal/landing_exceptions.h"
+#include "api/internal/merge_queue.h"
 #include "api/landing/landing_state.h"
 
 #include "base/git/git.h"
@@ -78,7 +80,7 @@ static enum st_code read_yes(strata *s, const struct guarded_names *names, const
     return code;
 }
 
-int strata_landing_guarded_is_allowed(strata *s, const char *id, const char *content, bool *out)
+int st_landing_guarded_is_allowed(strata *s, const char *id, const char *content, bool *out)
 {
     ST_ENTER(s);
     struct guarded_names names;
@@ -89,7 +91,7 @@ int strata_landing_guarded_is_allowed(strata *s, const char *id, const char *con
     return code == STRATA_OK ? st_lib_end_with(s, read_yes(s, &names, content, out)) : code;
 }
 
-int strata_landing_guarded_open(strata *s, const strata_landing_guarded *work)
+int st_landing_guarded_open(strata *s, const struct st_landing_guarded *work)
 {
     ST_ENTER(s);
     bool is_complete = work->content != NULL && st_object_id_valid(work->content) &&
@@ -101,7 +103,7 @@ int strata_landing_guarded_open(strata *s, const strata_landing_guarded *work)
     uint64_t mark = 0;
     int code = find_names(s, work->task, &names);
     if (code == STRATA_OK)
-        code = strata_landing_verify(s, names.task, work->token);
+        code = st_landing_verify(s, names.task, work->token);
     if (code == STRATA_OK)
         code = read_rule_mark(s, names.task, &mark);
     if (code != STRATA_OK)
@@ -122,7 +124,7 @@ int strata_landing_guarded_open(strata *s, const strata_landing_guarded *work)
 
 /* Within a read. out->token is that of the task now. */
 static enum st_code read_case(strata *s, const struct guarded_names *names, uint64_t mark,
-                              strata_landing_guarded *out, bool *is_open)
+                              struct st_landing_guarded *out, bool *is_open)
 {
     struct st_str text;
     enum st_code code = read_value(s, names->awaits, &text, &out->since_ms);
@@ -151,9 +153,9 @@ static int refuse_without_case(strata *s, enum st_code code, const char *id)
     return st_lib_hint(s, "`strata pending` shows what waits for an operator");
 }
 
-int strata_landing_guarded_get(strata *s, const char *id, strata_landing_guarded *out)
+/* STRATA_NOT_FOUND: the task has no such case. A new hand-in or a change of the guards also ends one. */
+static int get_case(strata *s, const char *id, struct st_landing_guarded *out)
 {
-    ST_ENTER(s);
     struct guarded_names names;
     strata_landing landing;
     uint64_t mark = 0;
@@ -170,22 +172,22 @@ int strata_landing_guarded_get(strata *s, const char *id, strata_landing_guarded
         return code;
 
     bool is_open = false;
-    *out = (strata_landing_guarded){.size = sizeof *out, .token = landing.token};
+    *out = (struct st_landing_guarded){.token = landing.token};
     code = st_lib_end_with(s, read_case(s, &names, mark, out, &is_open));
     return code != STRATA_OK || is_open ? code : refuse_without_case(s, ST_NOT_FOUND, names.task);
 }
 
-int strata_landing_guarded_each(strata *s,
-                                int (*visit)(void *arg, const strata_landing_guarded *work),
-                                void *arg)
+int st_landing_guarded_each(strata *s,
+                            int (*visit)(void *arg, const struct st_landing_guarded *work),
+                            void *arg)
 {
     ST_ENTER(s);
     ST_AUTO(st_buf_release) struct st_buf tasks = st_buf_new();
     int code = st_landing_case_tasks(s, AWAITS, NULL, &tasks);
 
     for (struct st_str rest = st_buf_str(&tasks); code == STRATA_OK && rest.n > 0;) {
-        strata_landing_guarded work;
-        code = strata_landing_guarded_get(s, st_take_until(&rest, '\0').p, &work);
+        struct st_landing_guarded work;
+        code = get_case(s, st_take_until(&rest, '\0').p, &work);
         if (code == STRATA_NOT_FOUND)
             code = STRATA_OK;
         else if (code == STRATA_OK)
@@ -196,8 +198,8 @@ int strata_landing_guarded_each(strata *s,
 
 /* --- the answer ------------------------------------------------------------------------------- */
 
-int strata_landing_guarded_answer(strata *s, const char *id, bool allows, const char *person,
-                                  const char *text)
+int st_landing_guarded_answer(strata *s, const char *id, bool allows, const char *person,
+                              const char *text)
 {
     ST_ENTER(s);
     bool has_text = !st_task_blank(text);
@@ -206,11 +208,11 @@ int strata_landing_guarded_answer(strata *s, const char *id, bool allows, const 
                            "an answer needs an operator's name, and a refusal needs a reason");
 
     struct guarded_names names;
-    strata_landing_guarded work = {.size = sizeof work};
+    struct st_landing_guarded work = {0};
     int code = find_names(s, id, &names);
     if (code != STRATA_OK)
         return code;
-    code = strata_landing_guarded_get(s, names.task, &work);
+    code = get_case(s, names.task, &work);
     if (code != STRATA_OK)
         return code == STRATA_NOT_FOUND ? refuse_without_case(s, ST_CONFLICT, names.task) : code;
 
@@ -228,7 +230,6 @@ int strata_landing_guarded_answer(strata *s, const char *id, bool allows, const 
     if (code == STRATA_OK && allows)
         code = st_landing_case_write(s, names.allowed, st_str_of(answer.p));
     else if (code == STRATA_OK)
-        code =
-            strata_landing_end(s, names.task, work.token, STRATA_LANDING_OVERTAKEN, NULL, answer.p);
+        code = st_landing_send_back(s, names.task, work.token, false, answer.p);
     return code == STRATA_OK ? st_landing_case_write(s, names.awaits, st_str_of(NULL)) : code;
 }

@@ -9,7 +9,9 @@
 #include "api/commits/git_included.h"
 #include "api/commits/git_markers.h"
 #include "api/commits/git_stash.h"
+#include "api/commits/git_target.h"
 #include "api/facts/facts.h"
+#include "api/internal/merge_queue.h"
 #include "api/landing/landing_range.h"
 #include "api/landing/undo_work.h"
 #include "base/git/git_layout.h"
@@ -239,8 +241,8 @@ static int pin(strata *s, struct hand_in *h)
     if (may_have_merge && st_git_refuse_markers(&h->tree.git, h->tree.head, h->place.ref) != ST_OK)
         return st_lib_fault(s, &h->tree.fault);
 
-    char name[sizeof STRATA_LANDING_PINS + ST_OBJECT_ID_SIZE];
-    snprintf(name, sizeof name, STRATA_LANDING_PINS "%s", h->tree.head);
+    char name[sizeof ST_LANDING_PINS + ST_OBJECT_ID_SIZE];
+    snprintf(name, sizeof name, ST_LANDING_PINS "%s", h->tree.head);
     if (!st_git_do(&h->tree.git, "update-ref", name, h->tree.head))
         return st_lib_fault(s, &h->tree.fault);
 
@@ -416,9 +418,9 @@ size_t st_hand_in_ops(const strata *s, struct hand_in *h, struct st_op *ops)
     if (h->was_sent_back)
         ops[count++] = set_or_unset(h, "sent_back", "");
     if (h->bases_text[0] != '\0')
-        ops[count++] = set_or_unset(h, STRATA_LANDING_BASES, h->bases_text);
+        ops[count++] = set_or_unset(h, ST_LANDING_BASES, h->bases_text);
     if (h->as_one)
-        ops[count++] = set_or_unset(h, STRATA_LANDING_AS_ONE, t->head);
+        ops[count++] = set_or_unset(h, ST_LANDING_AS_ONE, t->head);
 
     /* Another copy may hand in work for the same key. To the index, landing is a hold like any other, so
      * only this makes the two a case (engine/causal/task_same_key.h). */

@@ -4,6 +4,7 @@
  * Each lander locks a file of its own in <state>/landers, so its death ends its presence. The file has
  * one line of a fixed size: "SINCE_MS TASK STEP".
  */
+#include "api/internal/merge_queue.h"
 #include "api/landing/landing_state.h"
 
 #include <errno.h>
@@ -13,7 +14,7 @@
 #define LANDERS   "landers"
 #define LINE_SIZE 160
 
-int strata_lander_begin(strata *s)
+int st_lander_begin(strata *s)
 {
     ST_ENTER(s);
     if (s->lander_fd >= 0)
@@ -44,7 +45,7 @@ int strata_lander_begin(strata *s)
     return STRATA_OK;
 }
 
-void strata_lander_step(strata *s, const char *id, const char *step)
+void st_lander_step(strata *s, const char *id, const char *step)
 {
     ST_ENTER_VOID(s);
     if (s->lander_fd < 0)
@@ -58,7 +59,7 @@ void strata_lander_step(strata *s, const char *id, const char *step)
     (void)st_write_all(env, s->lander_fd, line, sizeof line, 0);
 }
 
-void strata_lander_end(strata *s)
+void st_lander_end(strata *s)
 {
     ST_ENTER_VOID(s);
     if (s->lander_fd < 0)
@@ -72,10 +73,10 @@ void strata_lander_end(strata *s)
 
 struct lander_search {
     const strata *s;
-    strata_lander *out;
+    struct st_lander *out;
 };
 
-static void read_step(const struct st_env *env, int fd, strata_lander *out)
+static void read_step(const struct st_env *env, int fd, struct st_lander *out)
 {
     char line[LINE_SIZE + 1] = "";
     (void)env->pread(env->ctx, fd, line, LINE_SIZE, 0);
@@ -109,10 +110,10 @@ static int look_at_lander(void *arg, const char *name)
     return search->out->task[0] != '\0';
 }
 
-int strata_lander_get(strata *s, strata_lander *out)
+int st_lander_get(strata *s, struct st_lander *out)
 {
     ST_ENTER(s);
-    *out = (strata_lander){0};
+    *out = (struct st_lander){0};
 
     /* If the directory is missing, no lander has ever run. */
     const struct st_env *env = s->log.env;

@@ -8,6 +8,8 @@
  *
  * Each of its notes is the attribute "KIND TASK"; see pull_request_notes.h.
  */
+#include "api/internal/merge_queue.h"
+#include "api/internal/pull_requests.h"
 #include "api/landing/landing_state.h"
 
 #include "api/internal/pull_request_notes.h"
@@ -20,18 +22,18 @@
 #define ATTRIBUTE_SIZE (sizeof REQUEST + STRATA_TASK_SIZE)
 
 static const char *const state_words[] = {
-    [STRATA_REQUEST_NONE] = "none",
-    [STRATA_REQUEST_QUEUED] = "queued",
-    [STRATA_REQUEST_PUSHED] = "pushed",
-    [STRATA_REQUEST_WAITING] = "waiting",
-    [STRATA_REQUEST_CHANGES] = "changes",
-    [STRATA_REQUEST_CLOSED] = "closed",
-    [STRATA_REQUEST_UNCONFIRMED] = "unconfirmed",
-    [STRATA_REQUEST_MERGED] = "merged",
+    [ST_PULL_REQUEST_NONE] = "none",
+    [ST_PULL_REQUEST_QUEUED] = "queued",
+    [ST_PULL_REQUEST_PUSHED] = "pushed",
+    [ST_PULL_REQUEST_WAITING] = "waiting",
+    [ST_PULL_REQUEST_CHANGES] = "changes",
+    [ST_PULL_REQUEST_CLOSED] = "closed",
+    [ST_PULL_REQUEST_UNCONFIRMED] = "unconfirmed",
+    [ST_PULL_REQUEST_MERGED] = "merged",
 };
 #define STATE_COUNT ((int)(sizeof state_words / sizeof *state_words))
 
-const char *strata_landing_request_word(int state)
+const char *st_landing_request_word(int state)
 {
     return state >= 0 && state < STATE_COUNT ? state_words[state] : "";
 }
@@ -52,7 +54,7 @@ static int take_state(struct st_str *text)
     for (int state = 0; state < STATE_COUNT; state++)
         if (st_str_equal(word, st_str_of(state_words[state])))
             return state;
-    return STRATA_REQUEST_NONE;
+    return ST_PULL_REQUEST_NONE;
 }
 
 /* `out` is zeroed. */
@@ -72,10 +74,10 @@ static void take_commit(struct st_str *text, char out[ST_OBJECT_ID_SIZE])
 }
 
 /* Within a read. */
-static enum st_code read_request(strata *s, const char *entity, strata_landing_request *out,
+static enum st_code read_request(strata *s, const char *entity, struct st_landing_request *out,
                                  bool *has_via)
 {
-    *out = (strata_landing_request){.size = sizeof *out};
+    *out = (struct st_landing_request){0};
     snprintf(out->task, sizeof out->task, "%.*s", STRATA_TASK_SIZE - 1, entity + 1);
 
     char attribute[ATTRIBUTE_SIZE];
@@ -106,7 +108,7 @@ static enum st_code read_request(strata *s, const char *entity, strata_landing_r
     return code;
 }
 
-int strata_landing_request_get(strata *s, const char *id, strata_landing_request *out)
+int st_landing_request_get(strata *s, const char *id, struct st_landing_request *out)
 {
     ST_ENTER(s);
     char entity[ST_NUMBERED_SIZE + 1];
@@ -131,20 +133,20 @@ int strata_landing_request_get(strata *s, const char *id, strata_landing_request
 static bool is_unfinished(struct st_str value)
 {
     int state = take_state(&value);
-    return state != STRATA_REQUEST_NONE && state != STRATA_REQUEST_MERGED;
+    return state != ST_PULL_REQUEST_NONE && state != ST_PULL_REQUEST_MERGED;
 }
 
-int strata_landing_request_each(strata *s,
-                                int (*visit)(void *arg, const strata_landing_request *request),
-                                void *arg)
+int st_landing_request_each(strata *s,
+                            int (*visit)(void *arg, const struct st_landing_request *request),
+                            void *arg)
 {
     ST_ENTER(s);
     ST_AUTO(st_buf_release) struct st_buf tasks = st_buf_new();
     int code = st_landing_case_tasks(s, REQUEST, is_unfinished, &tasks);
 
     for (struct st_str rest = st_buf_str(&tasks); code == STRATA_OK && rest.n > 0;) {
-        strata_landing_request request;
-        code = strata_landing_request_get(s, st_take_until(&rest, '\0').p, &request);
+        struct st_landing_request request;
+        code = st_landing_request_get(s, st_take_until(&rest, '\0').p, &request);
         if (code == STRATA_NOT_FOUND)
             code = STRATA_OK;
         else if (code == STRATA_OK)
@@ -155,7 +157,7 @@ int strata_landing_request_each(strata *s,
 
 /* --- writing ---------------------------------------------------------------------------------- */
 
-int strata_landing_request_set(strata *s, const strata_landing_request *r)
+int st_landing_request_set(strata *s, const struct st_landing_request *r)
 {
     ST_ENTER(s);
     if (r->state < 0 || r->state >= STATE_COUNT)
@@ -178,27 +180,27 @@ int strata_landing_request_set(strata *s, const strata_landing_request *r)
 
     char attribute[ATTRIBUTE_SIZE];
     snprintf(attribute, sizeof attribute, REQUEST "%s", r->task);
-    int code = strata_landing_verify(s, r->task, r->token);
+    int code = st_landing_verify(s, r->task, r->token);
     return code == STRATA_OK ? st_landing_case_write(s, attribute, st_buf_str(&value)) : code;
 }
 
-int strata_landing_request_renew(strata *s, const char *id)
+int st_landing_request_renew(strata *s, const char *id)
 {
     ST_ENTER(s);
-    strata_landing_request request;
-    int code = strata_landing_request_get(s, id, &request);
+    struct st_landing_request request;
+    int code = st_landing_request_get(s, id, &request);
     if (code != STRATA_OK)
         return code;
 
     bool is_case =
-        request.state == STRATA_REQUEST_CLOSED || request.state == STRATA_REQUEST_UNCONFIRMED;
+        request.state == ST_PULL_REQUEST_CLOSED || request.state == ST_PULL_REQUEST_UNCONFIRMED;
     if (!is_case || !request.is_current)
         return st_lib_fail(s, ST_CONFLICT, "the pull request of %s is not waiting for an answer",
                            request.task);
 
-    request.state = STRATA_REQUEST_NONE;
+    request.state = ST_PULL_REQUEST_NONE;
     request.retired++;
-    return strata_landing_request_set(s, &request);
+    return st_landing_request_set(s, &request);
 }
 
 /* --- notes ------------------------------------------------------------------------------------ */
@@ -229,11 +231,11 @@ int st_request_note_set(strata *s, const char *kind, const char *task, const cha
     return st_landing_case_write(s, attribute, st_str_of(text));
 }
 
-int st_request_open_notice(strata *s, const strata_landing_request *request, struct st_buf *out)
+int st_request_open_notice(strata *s, const struct st_landing_request *request, struct st_buf *out)
 {
     ST_ENTER(s);
     st_buf_reset(out);
-    if (!request->is_current || request->state != STRATA_REQUEST_WAITING)
+    if (!request->is_current || request->state != ST_PULL_REQUEST_WAITING)
         return STRATA_OK;
 
     ST_AUTO(st_buf_release) struct st_buf dismissed = st_buf_new();

@@ -4,6 +4,8 @@
  * The queue is nothing but the tasks whose state says so. So no message can get lost on its way to a
  * lander, and a task that is cancelled or reopened has left the queue.
  */
+#include "api/internal/merge_queue.h"
+#include "api/internal/pull_requests.h"
 #include "api/landing/landing_queue_order.h"
 
 #include "api/landing/landing_range.h"
@@ -268,7 +270,7 @@ static int look_again(strata *s, const char *id, uint64_t token, struct landing_
     return code;
 }
 
-int strata_landing_verify(strata *s, const char *id, uint64_t token)
+int st_landing_verify(strata *s, const char *id, uint64_t token)
 {
     ST_ENTER(s);
     struct landing_step step;
@@ -292,8 +294,8 @@ static int check_move(strata *s, const char *id, uint64_t token, const char *bas
     return code == STRATA_OK ? look_again(s, id, token, step) : code;
 }
 
-int strata_landing_record(strata *s, const char *id, uint64_t token, const char *base,
-                          const char *result)
+int st_landing_record(strata *s, const char *id, uint64_t token, const char *base,
+                      const char *result)
 {
     ST_ENTER(s);
     struct landing_step step;
@@ -308,8 +310,8 @@ int strata_landing_record(strata *s, const char *id, uint64_t token, const char 
     return st_lib_append(s, &r, check_token, &step, 0);
 }
 
-int strata_landing_record_part(strata *s, const char *id, uint64_t token, const char *base,
-                               const char *result)
+int st_landing_record_part(strata *s, const char *id, uint64_t token, const char *base,
+                           const char *result)
 {
     ST_ENTER(s);
     struct landing_step step;
@@ -439,25 +441,17 @@ static int end_back(strata *s, struct landing_step *step, const char *text, bool
     return STRATA_OK;
 }
 
-int strata_landing_end(strata *s, const char *id, uint64_t token, int outcome, const char *commit,
-                       const char *text)
+int st_landing_send_back(strata *s, const char *id, uint64_t token, bool uses_attempt,
+                         const char *text)
 {
     ST_ENTER(s);
-    if (outcome < STRATA_LANDED || outcome > STRATA_LANDING_OVERTAKEN)
-        return st_lib_fail(s, ST_USAGE, "no landing has the outcome %d", outcome);
-
     struct landing_step step;
     int code = look_again(s, id, token, &step);
-    if (code != STRATA_OK)
-        return code;
-
-    if (outcome == STRATA_LANDED)
-        return end_landed(s, &step, commit, NULL);
-    return end_back(s, &step, text, outcome == STRATA_LANDING_BACK);
+    return code == STRATA_OK ? end_back(s, &step, text, uses_attempt) : code;
 }
 
-int strata_landing_end_checked(strata *s, const char *id, uint64_t token, const char *commit,
-                               const char *checked)
+int st_landing_end_checked(strata *s, const char *id, uint64_t token, const char *commit,
+                           const char *checked)
 {
     ST_ENTER(s);
     struct landing_step step;

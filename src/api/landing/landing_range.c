@@ -4,6 +4,7 @@
 #include "api/commits/git_apply.h"
 #include "api/commits/git_run_branch.h"
 #include "api/commits/git_span.h"
+#include "api/internal/merge_queue.h"
 #include "base/util/text_scan.h"
 
 #include <stdio.h>
@@ -36,7 +37,7 @@ enum st_code st_range_read_last(strata *s, const char *entity, struct st_task_ch
     st_take_id(&value, ' ', out->commit);
 
     if (code == ST_OK)
-        code = st_task_shown(s, entity, STRATA_LANDING_BASES, &value, &a);
+        code = st_task_shown(s, entity, ST_LANDING_BASES, &value, &a);
     st_bases_read(value, &out->bases);
 
     if (code == ST_OK)
@@ -436,7 +437,7 @@ int st_range_note_part(strata *s, const char *entity, const char *from, const ch
     return out->failed ? st_lib_no_memory(s) : STRATA_OK;
 }
 
-int strata_landing_note_move(strata *s, const char *id)
+int st_landing_note_move(strata *s, const char *id)
 {
     ST_ENTER(s);
     char entity[ST_NUMBERED_SIZE + 1];

@@ -2,6 +2,7 @@
 #include "api/landing/undo_record.h"
 
 #include "api/internal/front_landing.h"
+#include "api/internal/merge_queue.h"
 #include "api/tasks/task_cancel_undo.h"
 #include "api/tasks/task_duplicates.h"
 #include "base/util/text_scan.h"
@@ -77,9 +78,9 @@ static const char *state_after(const struct st_undoing *u)
  * agent that hands in its old commits again. */
 static enum st_code forget_work(struct undo_draft *d, const char *entity)
 {
-    static const char *const of_work[] = {
-        "commit", "work_tree", STRATA_LANDING_BASES, "landed",   "sent_back",
-        "result", "reason",    "checkpoint",         "accepted", "retries"};
+    static const char *const of_work[] = {"commit",    "work_tree", ST_LANDING_BASES, "landed",
+                                          "sent_back", "result",    "reason",         "checkpoint",
+                                          "accepted",  "retries"};
 
     enum st_code code = ST_OK;
     for (size_t i = 0; i < sizeof of_work / sizeof *of_work && code == ST_OK; i++) {
@@ -180,7 +181,7 @@ static void hand_in_revert(struct undo_draft *d)
     set(d, NULL, "commit", work->tree.head);
     set(d, NULL, "work_tree", "-");
     if (work->bases_text[0] != '\0')
-        set(d, NULL, STRATA_LANDING_BASES, work->bases_text);
+        set(d, NULL, ST_LANDING_BASES, work->bases_text);
 }
 
 /* It stands where the undone task does, so it has the same rule. It lands first, since other work should

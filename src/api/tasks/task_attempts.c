@@ -7,6 +7,7 @@
 #include "api/tasks/task_attempts.h"
 
 #include "api/internal/attention.h"
+#include "api/internal/worker_attempts.h"
 #include "base/os/trace.h"
 
 #include <inttypes.h>
@@ -149,7 +150,7 @@ int st_lapsed_attempt_each(strata *s, struct st_str ready,
 
 /* --- for workers ------------------------------------------------------------------------------ */
 
-int strata_task_set_aside(strata *s, const char *id, uint64_t token, const char **why)
+int st_task_set_aside(strata *s, const char *id, uint64_t token, const char **why)
 {
     ST_ENTER(s);
     struct st_task_now now;
@@ -183,7 +184,7 @@ static int write_retries(strata *s, const char *entity, uint64_t retries)
     return st_lib_append(s, &r, NULL, NULL, 0);
 }
 
-int strata_task_refund(strata *s, const char *id, const char *reason)
+int st_task_refund(strata *s, const char *id, const char *reason)
 {
     ST_ENTER(s);
     struct st_task_now now;

@@ -6,6 +6,7 @@
  */
 #include "api/facts/facts.h"
 #include "api/internal/front_landing.h"
+#include "api/internal/merge_queue.h"
 #include "api/tasks/task_cancel_undo.h"
 #include "api/tasks/task_draft.h"
 #include "api/tasks/task_duplicates.h"
@@ -152,7 +153,7 @@ static void add_op(struct task_update *u, const char *attribute, struct st_str v
 static int forget_work(strata *s, struct task_update *u, const strata_task *t)
 {
     static const char *const of_work[] = {"checkpoint", "left",      "sent_back",
-                                          "commit",     "work_tree", STRATA_LANDING_BASES};
+                                          "commit",     "work_tree", ST_LANDING_BASES};
     bool has_landed =
         st_task_is(t, ST_TASK_DONE) && strncmp(strata_task_value(t, "landed"), "on ", 3) == 0;
     add_op(u, ST_FRESH, ST_STR("yes"));

@@ -1,4 +1,5 @@
 /* land_advice.c - what the agent of a task reads when the task comes back. */
+#include "api/commits/git_target.h"
 #include "runner/merge_queue/lander.h"
 
 #include "base/util/text_scan.h"
@@ -40,8 +41,8 @@ static const char *steps_to_go_on(struct land_git *g, const strata_landing *task
                     "%s  # unless you have claimed it; if it has failed, first: strata reopen %s\n",
                     task->id, task->id);
     if (target != NULL && target->remote != NULL)
-        steps = land_format(g, "%s  git fetch %s %s " STRATA_LANDING_PINS "%s\n", steps,
-                            target->remote, target->branch, task->commit);
+        steps = land_format(g, "%s  git fetch %s %s " ST_LANDING_PINS "%s\n", steps, target->remote,
+                            target->branch, task->commit);
     if (task->commit[0] != '\0')
         steps =
             land_format(g, "%s  git merge --no-edit %.12s  # only in a worktree that lacks it\n",

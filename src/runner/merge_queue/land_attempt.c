@@ -1,4 +1,5 @@
 /* land_attempt.c - carries out the steps of one attempt (land_steps.h), with Git and the library. */
+#include "api/internal/merge_queue.h"
 #include "runner/merge_queue/lander.h"
 #include "runner/worktrees/failing_target.h"
 
@@ -80,7 +81,7 @@ static struct land_step_event take_turn(struct land_job *job)
 
 static struct land_step_event verify(struct land_job *job)
 {
-    int code = strata_landing_verify(job->lander->host->s, job->task->id, job->task->token);
+    int code = st_landing_verify(job->lander->host->s, job->task->id, job->task->token);
     return code == STRATA_OK ? answer(LAND_OK) : refused(job, code);
 }
 
@@ -126,7 +127,7 @@ static bool begin_with_commit(struct land_job *job)
     if (has_commit && !land_is_hash(task->commit))
         return land_trouble(g, "task %s names no valid commit", task->id);
 
-    strata_lander_step(job->lander->host->s, task->id, "merging");
+    st_lander_step(job->lander->host->s, task->id, "merging");
     return true;
 }
 
@@ -185,7 +186,7 @@ struct land_merge land_merge_of(struct lander *l, const strata_landing *task,
 {
     struct st_bases *bases = st_arena_take(&l->git.texts, sizeof *bases);
     out_need_memory(bases != NULL);
-    st_bases_read(st_str_of(attribute_of(l, task, STRATA_LANDING_BASES)), bases);
+    st_bases_read(st_str_of(attribute_of(l, task, ST_LANDING_BASES)), bases);
 
     return (struct land_merge){
         .s = l->host->s,
@@ -196,7 +197,7 @@ struct land_merge land_merge_of(struct lander *l, const strata_landing *task,
         .commit = task->commit,
         .ref = target->ref,
         .bases = bases,
-        .as_one = strcmp(attribute_of(l, task, STRATA_LANDING_AS_ONE), task->commit) == 0,
+        .as_one = strcmp(attribute_of(l, task, ST_LANDING_AS_ONE), task->commit) == 0,
         .task = task->id,
         .title = task->title,
         .template = l->rules.message,
@@ -418,7 +419,7 @@ static struct land_step_event look_again(struct land_job *job)
 {
     land_point("land:checked");
     if (job->task->rule.lands) {
-        strata_lander_step(job->lander->host->s, job->task->id, "moving");
+        st_lander_step(job->lander->host->s, job->task->id, "moving");
         if (!land_turn_confirm(job->lander))
             return hindered(LAND_AGAIN);
     }
@@ -430,9 +431,9 @@ static int verify_or_record(struct land_job *job)
     strata *s = job->lander->host->s;
     const strata_landing *task = job->task;
     if (job->is_recorded)
-        return strata_landing_verify(s, task->id, task->token);
+        return st_landing_verify(s, task->id, task->token);
 
-    return strata_landing_record(s, task->id, task->token, job->merge.base, job->merge.result.text);
+    return st_landing_record(s, task->id, task->token, job->merge.base, job->merge.result.text);
 }
 
 static struct land_step_event record(struct land_job *job)
@@ -540,7 +541,7 @@ static void tell_of_late_leaving(struct land_job *job)
         strata_task_stage(&now) == STRATA_STAGE_DONE)
         return;
 
-    (void)strata_landing_note_move(host->s, job->task->id);
+    (void)st_landing_note_move(host->s, job->task->id);
     const char *text =
         land_format(job->git, "has left the queue too late: its code is on %s, as %.12s",
                     job->target.name, job->landed);
@@ -559,8 +560,8 @@ static struct land_step_event end_task(struct land_job *job, enum landing_reason
 
     struct landing_event event = event_of_end(job, reason);
     struct attempt_place attempt = attempt_handed_in(l->host->s, task->id);
-    int code = strata_landing_end_checked(l->host->s, task->id, task->token, event.commit,
-                                          checked_commit(job, reason));
+    int code = st_landing_end_checked(l->host->s, task->id, task->token, event.commit,
+                                      checked_commit(job, reason));
     bool has_moved = task->rule.lands && reason != LANDING_WAS_PRESENT;
     if (code == STRATA_CONFLICT && has_moved)
         tell_of_late_leaving(job);
@@ -609,9 +610,8 @@ static struct land_step_event send_back(struct land_job *job, enum landing_reaso
         return hindered(LAND_TROUBLE);
 
     bool uses_attempt = !has_lost_race && reason != LANDING_LOST;
-    int outcome = uses_attempt ? STRATA_LANDING_BACK : STRATA_LANDING_OVERTAKEN;
     struct attempt_place attempt = attempt_handed_in(l->host->s, task->id);
-    int code = strata_landing_end(l->host->s, task->id, task->token, outcome, NULL, text);
+    int code = st_landing_send_back(l->host->s, task->id, task->token, uses_attempt, text);
     if (code != STRATA_OK)
         return refused(job, code);
 

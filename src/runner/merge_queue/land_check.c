@@ -1,4 +1,5 @@
 /* land_check.c - runs the check or its set-up, with a time limit, and says what its end means. */
+#include "api/internal/merge_queue.h"
 #include "runner/merge_queue/lander.h"
 
 #include "actions/output/attempt_files.h"
@@ -45,8 +46,7 @@ bool land_goes_on(struct land_watch *watch)
         return true;
 
     watch->looked_ms = now_ms;
-    return strata_landing_verify(l->host->s, watch->task->id, watch->task->token) !=
-           STRATA_CONFLICT;
+    return st_landing_verify(l->host->s, watch->task->id, watch->task->token) != STRATA_CONFLICT;
 }
 
 /* The time limit is the check's own, so sleep does not count. But sleep breaks connections, and the

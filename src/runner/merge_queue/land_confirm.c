@@ -5,6 +5,7 @@
  * commit that the forge has made changes nothing. Later work may have changed the same lines, so we
  * look for the first such commit, and not at the tip. A conflict proves nothing.
  */
+#include "api/internal/pull_requests.h"
 #include "runner/merge_queue/lander.h"
 
 /* Each costs a merge. Beyond these, the search goes on at the forge's hint, or back from the tip. */
@@ -110,7 +111,7 @@ static int keeps_own_change(struct land_request *r, const char *head, const char
 int land_confirm_request(struct land_request *r, struct land_hash *from, struct land_hash *to)
 {
     struct land_git *g = &r->lander->git;
-    const strata_landing_request *record = &r->record;
+    const struct st_landing_request *record = &r->record;
     struct land_hash last = land_branch_last_head(r);
 
     /* Another machine may have pushed it, and the branch may be gone. */

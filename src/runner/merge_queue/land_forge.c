@@ -4,6 +4,7 @@
  * The guide "A protected main branch" has the contract. All texts reach the command in its
  * environment or in a file, so no shell reads them as code.
  */
+#include "api/internal/pull_requests.h"
 #include "runner/merge_queue/lander.h"
 
 #include "actions/output/commit_message.h"
@@ -204,7 +205,7 @@ static bool is_address(struct st_str text)
     for (size_t i = 0; i < text.n; i++)
         if ((unsigned char)text.p[i] <= ' ' || (unsigned char)text.p[i] > '~')
             return false;
-    return text.n > 0 && text.n < STRATA_ADDRESS_SIZE;
+    return text.n > 0 && text.n < ST_PULL_REQUEST_ADDRESS_SIZE;
 }
 
 static const char *copy_of(struct land_git *g, struct st_str text)

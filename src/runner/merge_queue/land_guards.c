@@ -2,6 +2,7 @@
 #include "actions/output/json.h"
 #include "api/internal/front_landing.h"
 #include "api/internal/front_rules.h"
+#include "api/internal/landing_exceptions.h"
 #include "base/os/trace.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
@@ -273,7 +274,7 @@ static enum guard_verdict judge(struct judging *j, struct lander *l, const strat
         return GUARDS_GIT_FAILED;
 
     bool is_allowed;
-    if (strata_landing_guarded_is_allowed(l->host->s, task->id, j->content.text, &is_allowed) !=
+    if (st_landing_guarded_is_allowed(l->host->s, task->id, j->content.text, &is_allowed) !=
         STRATA_OK)
         return GUARDS_CALL_FAILED;
 
@@ -285,16 +286,15 @@ static enum guard_verdict judge(struct judging *j, struct lander *l, const strat
 static enum land_outcome ask_person(struct judging *j, const strata_landing *task)
 {
     struct lander *l = j->lander;
-    strata_landing_guarded work = {.size = sizeof work,
-                                   .task = task->id,
-                                   .token = task->token,
-                                   .content = j->content.text,
-                                   .files = st_buf_text(&j->files),
-                                   .diff = st_buf_text(&j->diff)};
+    struct st_landing_guarded work = {.task = task->id,
+                                      .token = task->token,
+                                      .content = j->content.text,
+                                      .files = st_buf_text(&j->files),
+                                      .diff = st_buf_text(&j->diff)};
 
     /* After a no, the pin stays for the next agent, as with any work that goes back. */
     land_target_note_pin(j->git, &l->turn.scratch, task->id, task->commit);
-    int code = strata_landing_guarded_open(l->host->s, &work);
+    int code = st_landing_guarded_open(l->host->s, &work);
     if (code != STRATA_OK)
         return code == STRATA_CONFLICT ? LAND_AGAIN : land_failed(l);
 

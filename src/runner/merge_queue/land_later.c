@@ -2,6 +2,7 @@
 #include "runner/merge_queue/land_later.h"
 
 #include "api/commits/git_span.h"
+#include "api/internal/merge_queue.h"
 #include "base/util/text_scan.h"
 
 static bool lists(const char *commits, const char *commit)
@@ -112,7 +113,7 @@ static bool take_back_tasks(struct land_git *g, const struct land_merge *m, cons
 
     struct later_search search = {g, work, land_format(g, "%s", g->out.p), {.alloc = g->out.alloc}};
     add_landings(&search, values_of_others(g, m, ST_CHANGE_STEP));
-    add_parts(&search, values_of_others(g, m, STRATA_LANDING_BASES));
+    add_parts(&search, values_of_others(g, m, ST_LANDING_BASES));
     out_need_memory(!search.of_tasks.failed);
 
     (void)snprintf(files->text, sizeof files->text, "%s", m->base_tree);

@@ -1,4 +1,5 @@
 /* land_loop.c - looks at the workspace for the queue (land_queue.h), and carries its orders out. */
+#include "api/internal/merge_queue.h"
 #include "runner/merge_queue/lander.h"
 
 #include "actions/output/landing_output.h"
@@ -40,7 +41,7 @@ static uint64_t now_ms(void)
 
 /* --- looking ---------------------------------------------------------------------------------- */
 
-static int note_case(void *arg, const strata_landing_halt *halt)
+static int note_case(void *arg, const struct st_landing_halt *halt)
 {
     struct land_look *look = arg;
     out_need_memory(
@@ -102,7 +103,7 @@ static int look_at_workspace(struct land_loop *loop)
         code = out_landing_guarded(s, &loop->lander->guarded);
     look->guarded = loop->lander->guarded;
     if (code == STRATA_OK)
-        code = strata_landing_hold_each(s, note_case, look);
+        code = st_landing_hold_each(s, note_case, look);
     if (code == STRATA_OK)
         code = strata_landing_each(s, note_task, look);
     if (code == STRATA_OK)
@@ -194,19 +195,18 @@ static void report_aside(const struct land_loop *loop, enum land_outcome why)
 static int open_case(const struct land_loop *loop, enum land_outcome why)
 {
     struct lander *l = loop->lander;
-    strata_landing_halt halt = {.size = sizeof halt,
-                                .target = loop->task->rule.target,
-                                .kind = why == LAND_EDITS ? STRATA_HOLD_EDITS : STRATA_HOLD_CANNOT,
-                                .task = loop->task->id,
-                                .text = l->git.trouble,
-                                .push_refused = why == LAND_REFUSED,
-                                .fetch_failed = why == LAND_AWAY};
+    struct st_landing_halt halt = {.target = loop->task->rule.target,
+                                   .kind = why == LAND_EDITS ? ST_HOLD_EDITS : ST_HOLD_CANNOT,
+                                   .task = loop->task->id,
+                                   .text = l->git.trouble,
+                                   .push_refused = why == LAND_REFUSED,
+                                   .fetch_failed = why == LAND_AWAY};
     if (why == LAND_RED) {
-        halt.kind = STRATA_HOLD_RED;
+        halt.kind = ST_HOLD_RED;
         halt.task = NULL;
         halt.commit = loop->event.target.commit;
     }
-    return strata_landing_hold(l->host->s, &halt);
+    return st_landing_hold(l->host->s, &halt);
 }
 
 /* --- the loop --------------------------------------------------------------------------------- */
@@ -253,7 +253,7 @@ static int obey(struct land_loop *loop, const struct land_queue_order *order, si
     case LAND_QUEUE_OPEN_CASE:
         return open_case(loop, order->why);
     case LAND_QUEUE_CLOSE_CASE:
-        return strata_landing_resume(l->host->s, order->target);
+        return st_landing_resume(l->host->s, order->target);
     case LAND_QUEUE_TRACE_ASIDE:
         ST_TRACE("land: task %s is set aside after %u tries", loop->task->id, order->tries);
         break;

@@ -1,4 +1,5 @@
 /* land_precedence.c - see land_precedence.h. */
+#include "api/internal/merge_queue.h"
 #include "runner/merge_queue/lander.h"
 
 #include "actions/output/landing_output.h"
@@ -230,11 +231,11 @@ void land_show_held_back(struct lander *l)
 {
     void *first = json_object_iter(l->precedence.held_back);
     if (first == NULL) {
-        strata_lander_step(l->host->s, NULL, NULL);
+        st_lander_step(l->host->s, NULL, NULL);
         return;
     }
 
     const char *leading = json_string_value(json_object_iter_value(first));
-    strata_lander_step(l->host->s, json_object_iter_key(first),
-                       land_format(&l->git, OUT_LANDING_BEHIND "%s", leading));
+    st_lander_step(l->host->s, json_object_iter_key(first),
+                   land_format(&l->git, OUT_LANDING_BEHIND "%s", leading));
 }

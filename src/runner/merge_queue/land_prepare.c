@@ -1,4 +1,5 @@
 /* land_prepare.c - gives the check what a task's agent had: included files, the set-up, the environment. */
+#include "api/internal/merge_queue.h"
 #include "runner/merge_queue/lander.h"
 
 #include "base/os/file_replace.h"
@@ -32,7 +33,7 @@ void land_announce_check(struct lander *l, const strata_landing *task, const cha
     if (l->options->order_ahead != NULL)
         return;
 
-    strata_lander_step(l->host->s, task->id, "checking");
+    st_lander_step(l->host->s, task->id, "checking");
     const char *text = land_format(&l->git, "checking %s", subject);
     land_report(l, task, (struct landing_event){.kind = LANDING_CHECKING, .explanation = text});
 }

@@ -1,4 +1,6 @@
 /* land_pull_request.c - carries out the steps that concern a pull request; see land_pull_request.h. */
+#include "api/internal/merge_queue.h"
+#include "api/internal/pull_requests.h"
 #include "runner/merge_queue/lander.h"
 
 #include "actions/output/pull_request_output.h"
@@ -35,9 +37,9 @@ static struct land_step_event after_call(struct land_request *r, int code, enum 
 
 /* --- the record ------------------------------------------------------------------------------- */
 
-static bool has_branch(const strata_landing_request *record)
+static bool has_branch(const struct st_landing_request *record)
 {
-    return record->state >= STRATA_REQUEST_PUSHED && record->state != STRATA_REQUEST_MERGED;
+    return record->state >= ST_PULL_REQUEST_PUSHED && record->state != ST_PULL_REQUEST_MERGED;
 }
 
 static bool has_work(const struct land_request *r)
@@ -49,7 +51,7 @@ static int store(struct land_request *r, int state)
 {
     r->record.state = state;
     r->record.token = r->task->token;
-    return strata_landing_request_set(r->lander->host->s, &r->record);
+    return st_landing_request_set(r->lander->host->s, &r->record);
 }
 
 static int store_and_tell(struct land_request *r, int state, enum landing_reason reason)
@@ -92,9 +94,9 @@ static int name_branch(struct land_request *r)
 }
 
 /* No lander asks about it any more, and the report no longer lists it. */
-static void name_left_request(struct land_request *r, const strata_landing_request *left)
+static void name_left_request(struct land_request *r, const struct st_landing_request *left)
 {
-    if (left->address[0] != '\0' && left->state <= STRATA_REQUEST_CHANGES)
+    if (left->address[0] != '\0' && left->state <= ST_PULL_REQUEST_CHANGES)
         host_warn(r->lander->host, "task %s no longer uses %s; if that is still open, close it",
                   r->task->id, left->address);
 }
@@ -105,11 +107,12 @@ struct open_count {
 };
 
 /* Nobody asks about the pull request of a task that has failed or is cancelled, so it would count for ever. */
-static int count_open(void *arg, const strata_landing_request *other)
+static int count_open(void *arg, const struct st_landing_request *other)
 {
     struct open_count *open = arg;
     const struct land_request *r = open->request;
-    bool is_open = other->state >= STRATA_REQUEST_PUSHED && other->state <= STRATA_REQUEST_CHANGES;
+    bool is_open =
+        other->state >= ST_PULL_REQUEST_PUSHED && other->state <= ST_PULL_REQUEST_CHANGES;
     if (!is_open || strcmp(other->target, r->task->rule.target) != 0)
         return STRATA_OK;
 
@@ -122,44 +125,43 @@ static int count_open(void *arg, const strata_landing_request *other)
 static struct land_step_event prepare_new(struct land_request *r)
 {
     struct lander *l = r->lander;
-    strata_landing_request last = r->record;
+    struct st_landing_request last = r->record;
     if (has_branch(&last))
         name_left_request(r, &last);
 
     r->record =
-        (strata_landing_request){.size = sizeof r->record,
-                                 .state = has_branch(&last) ? STRATA_REQUEST_NONE : last.state,
-                                 .token = last.token,
-                                 .retired = last.retired + has_branch(&last)};
+        (struct st_landing_request){.state = has_branch(&last) ? ST_PULL_REQUEST_NONE : last.state,
+                                    .token = last.token,
+                                    .retired = last.retired + has_branch(&last)};
     SET_TEXT(r->record.task, last.task);
     SET_TEXT(r->record.target, r->task->rule.target);
 
     struct open_count open = {.request = r};
     int code = name_branch(r);
     if (code == STRATA_OK)
-        code = strata_landing_request_each(l->host->s, count_open, &open);
+        code = st_landing_request_each(l->host->s, count_open, &open);
 
-    bool is_merged = last.state == STRATA_REQUEST_MERGED && last.token == r->task->token &&
+    bool is_merged = last.state == ST_PULL_REQUEST_MERGED && last.token == r->task->token &&
                      strcmp(last.work, r->task->commit) == 0;
     if (code != STRATA_OK || is_merged || open.count < l->rules.open_requests)
         return after_call(r, code, LAND_ABSENT);
 
-    code = store_and_tell(r, STRATA_REQUEST_QUEUED, LANDING_REQUEST_LIMIT);
+    code = store_and_tell(r, ST_PULL_REQUEST_QUEUED, LANDING_REQUEST_LIMIT);
     return code == STRATA_OK ? hindered(LAND_FULL) : after_call(r, code, LAND_OK);
 }
 
 static struct land_step_event read_request(struct land_request *r)
 {
-    strata_landing_request *record = &r->record;
-    int code = strata_landing_request_get(r->lander->host->s, r->task->id, record);
+    struct st_landing_request *record = &r->record;
+    int code = st_landing_request_get(r->lander->host->s, r->task->id, record);
     if (code != STRATA_OK)
         return after_call(r, code, LAND_OK);
     if (!has_branch(record) || strcmp(record->target, r->task->rule.target) != 0)
         return prepare_new(r);
 
     if (record->token != r->task->token) {
-        record->is_answered |= record->state == STRATA_REQUEST_CHANGES;
-        record->state = STRATA_REQUEST_PUSHED;
+        record->is_answered |= record->state == ST_PULL_REQUEST_CHANGES;
+        record->state = ST_PULL_REQUEST_PUSHED;
     }
 
     /* A record may come from anywhere, so it does not choose where we push. */
@@ -168,15 +170,14 @@ static struct land_step_event read_request(struct land_request *r)
 
 void land_request_end(struct land_request *r)
 {
-    bool is_read =
-        strata_landing_request_get(r->lander->host->s, r->task->id, &r->record) == STRATA_OK;
-    if (!is_read || r->record.state == STRATA_REQUEST_NONE ||
-        r->record.state == STRATA_REQUEST_MERGED)
+    bool is_read = st_landing_request_get(r->lander->host->s, r->task->id, &r->record) == STRATA_OK;
+    if (!is_read || r->record.state == ST_PULL_REQUEST_NONE ||
+        r->record.state == ST_PULL_REQUEST_MERGED)
         return;
 
     name_left_request(r, &r->record);
     r->record.retired += has_branch(&r->record);
-    (void)store(r, STRATA_REQUEST_NONE);
+    (void)store(r, ST_PULL_REQUEST_NONE);
 }
 
 /* --- the forge -------------------------------------------------------------------------------- */
@@ -215,8 +216,8 @@ static int keep_notice(struct land_request *r, const char *notice)
 
 static struct land_step_event ask(struct land_request *r)
 {
-    strata_landing_request *record = &r->record;
-    strata_lander_step(r->lander->host->s, r->task->id, "asking the forge");
+    struct st_landing_request *record = &r->record;
+    st_lander_step(r->lander->host->s, r->task->id, "asking the forge");
     struct land_forge_answer forge = land_forge_ask(r);
     if (forge.said == LAND_HINDERED)
         return hindered(forge.hindrance);
@@ -236,18 +237,18 @@ static struct land_step_event ask(struct land_request *r)
 
     if (forge.said == LAND_SAID_CHANGES && has_work(r)) {
         r->complaint = land_quote(&r->lander->git, forge.text);
-        return after_call(r, store(r, STRATA_REQUEST_CHANGES), forge.said);
+        return after_call(r, store(r, ST_PULL_REQUEST_CHANGES), forge.said);
     }
     return after_call(r, is_first ? store(r, record->state) : STRATA_OK, forge.said);
 }
 
 static struct land_step_event await(struct land_request *r, enum landing_reason reason)
 {
-    int state = STRATA_REQUEST_WAITING;
+    int state = ST_PULL_REQUEST_WAITING;
     if (reason == LANDING_REQUEST_CLOSED)
-        state = STRATA_REQUEST_CLOSED;
+        state = ST_PULL_REQUEST_CLOSED;
     if (reason == LANDING_REQUEST_UNCONFIRMED)
-        state = STRATA_REQUEST_UNCONFIRMED;
+        state = ST_PULL_REQUEST_UNCONFIRMED;
     return after_call(r, store_and_tell(r, state, reason), LAND_OK);
 }
 
@@ -297,7 +298,7 @@ static struct land_step_event push(struct land_request *r)
     if (!land_sign(&r->lander->git, r->merge, &r->own))
         return hindered(LAND_TROUBLE);
 
-    int code = strata_landing_verify(r->lander->host->s, r->task->id, r->task->token);
+    int code = st_landing_verify(r->lander->host->s, r->task->id, r->task->token);
     if (code != STRATA_OK)
         return after_call(r, code, LAND_OK);
 
@@ -337,7 +338,7 @@ static void adopt_update(struct land_request *r)
 
 static struct land_step_event note_push(struct land_request *r)
 {
-    strata_landing_request *record = &r->record;
+    struct st_landing_request *record = &r->record;
     const struct land_hash *head = r->keeps_branch ? &r->head : &r->merge->result;
     bool has_moved = strcmp(record->commit, head->text) != 0;
     if (has_moved && has_work(r) && !keep_heads(r))
@@ -356,7 +357,7 @@ static struct land_step_event note_push(struct land_request *r)
     record->is_answered &= !has_moved;
     SET_TEXT(record->commit, head->text);
 
-    int code = store(r, STRATA_REQUEST_PUSHED);
+    int code = store(r, ST_PULL_REQUEST_PUSHED);
     land_point("land:noted");
     return after_call(r, code, LAND_OK);
 }
@@ -382,10 +383,10 @@ static struct land_step_event confirm(struct land_request *r)
     /* Work that was handed in later is still to land. */
     int code;
     if (strcmp(r->record.work, task->commit) == 0) {
-        code = strata_landing_record(l->host->s, task->id, task->token, from.text, to.text);
+        code = st_landing_record(l->host->s, task->id, task->token, from.text, to.text);
     } else {
         land_request_note_part(r, to.text);
-        code = strata_landing_record_part(l->host->s, task->id, task->token, from.text, to.text);
+        code = st_landing_record_part(l->host->s, task->id, task->token, from.text, to.text);
     }
     land_point("land:confirmed");
     return after_call(r, code, LAND_PRESENT);
@@ -394,7 +395,7 @@ static struct land_step_event confirm(struct land_request *r)
 static struct land_step_event retire(struct land_request *r)
 {
     r->record.retired++;
-    int code = store(r, STRATA_REQUEST_MERGED);
+    int code = store(r, ST_PULL_REQUEST_MERGED);
     land_point("land:retired");
     if (code == STRATA_OK && r->head_has_landed)
         land_branch_remove(r);

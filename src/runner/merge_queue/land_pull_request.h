@@ -13,6 +13,7 @@
 #ifndef ST_LANDING_LAND_REQUEST_H
 #define ST_LANDING_LAND_REQUEST_H
 
+#include "api/internal/pull_requests.h"
 #include "runner/merge_queue/land_merge.h"
 #include "runner/merge_queue/land_steps.h"
 #include "runner/merge_queue/land_target.h"
@@ -27,7 +28,7 @@ struct land_request {
     struct land_merge *merge;
     bool is_needed;
 
-    strata_landing_request record;
+    struct st_landing_request record;
     struct land_hash
         head; /* of the branch on the remote, when it was last read; "": it is missing */
     struct land_hash own;  /* the result without what people have pushed */

@@ -1,4 +1,6 @@
 /* land_run_branch_start.c - merges the source into a night's branch, or adds the task for that; see land_run_branch.h. */
+#include "api/commits/git_target.h"
+#include "api/internal/merge_queue.h"
 #include "runner/merge_queue/land_run_branch.h"
 
 #include "base/os/trace.h"
@@ -89,7 +91,7 @@ static const char *pin_stand_in(struct night_start *n)
 {
     struct land_git *g = n->git;
     const char *commit = n->merge.stand_in.text;
-    const char *pin = land_format(g, STRATA_LANDING_PINS "%s", commit);
+    const char *pin = land_format(g, ST_LANDING_PINS "%s", commit);
     const char *const args[] = {"push", "--quiet", "--no-follow-tags", "--", n->target.remote,
                                 pin,    NULL};
     (void)st_git_do(land_git_to_the_end(g), "update-ref", pin, commit);
@@ -197,7 +199,7 @@ static struct land_checked check_merge(struct night_start *n)
     host_note(l->host, "checking %s", subject.name);
     struct land_checked run = land_check_with_repeats(l, &no_task, subject);
 
-    strata_lander_step(l->host->s, NULL, NULL);
+    st_lander_step(l->host->s, NULL, NULL);
     if (run.verdict == LAND_CHECK_PASSED)
         land_scratch_note_pass(g, &l->turn.scratch, m->tree.text, rules_mark);
     return run;

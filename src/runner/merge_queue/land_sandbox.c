@@ -1,6 +1,7 @@
 /* land_sandbox.c - see land_sandbox.h. */
 #include "runner/merge_queue/land_sandbox.h"
 
+#include "api/commits/git_target.h"
 #include "runner/merge_queue/lander.h"
 #include "runner/worktrees/sandbox.h"
 
@@ -54,7 +55,7 @@ void land_confined_fetch(struct land_git *g, const struct land_target *target, c
 {
     const struct st_env *env = st_env_posix();
     struct pin_search search = {g, commit, target->tip.text,
-                                land_format(g, STRATA_LANDING_PINS "%s", commit)};
+                                land_format(g, ST_LANDING_PINS "%s", commit)};
     if (g->trees_dir != NULL && !st_exists(st_path_in(g->common, "%s", search.pin).text))
         (void)env->list(env->ctx, g->trees_dir, fetch_if_pinned, &search);
 }

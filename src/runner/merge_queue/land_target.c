@@ -66,7 +66,7 @@ bool land_target_fetch(struct land_git *g, const struct land_target *target, con
                             "made, or land on a remote's branch",
                             commit);
 
-    const char *pin = land_format(g, STRATA_LANDING_PINS "%s", commit);
+    const char *pin = land_format(g, ST_LANDING_PINS "%s", commit);
     return fetch(g, target->remote, pin, pin);
 }
 
@@ -186,7 +186,7 @@ void land_target_unpin(struct land_git *g, const struct land_scratch *scratch,
         if (!land_is_hash(pinned))
             continue;
 
-        const char *pin = land_format(g, STRATA_LANDING_PINS "%s", pinned);
+        const char *pin = land_format(g, ST_LANDING_PINS "%s", pinned);
         if (target->remote != NULL && !push(g, target->remote, land_format(g, ":%s", pin)))
             ST_TRACE("land: the remote keeps the pin of %.12s", pinned);
         (void)st_git_do(land_git_to_the_end(g), "update-ref", "-d", pin);

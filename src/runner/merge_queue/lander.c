@@ -1,6 +1,7 @@
 /* lander.c - a lander's beginning and end, and its reports. */
 #include "runner/merge_queue/lander.h"
 
+#include "api/internal/merge_queue.h"
 #include "base/os/job_note.h"
 #include "runner/host/retrying.h"
 #include "runner/merge_queue/land_run_branch.h"
@@ -66,7 +67,7 @@ static int work(struct lander *l, struct landing_summary *summary)
     summary->done_count = l->done_count;
     summary->returned_count = l->returned_count;
 
-    strata_lander_end(l->host->s);
+    st_lander_end(l->host->s);
     note_end(l, out_now_ms());
     land_git_close(&l->git);
     tree_rules_release(&l->rules);
@@ -103,7 +104,7 @@ int landing_work(struct host *host, const struct landing_options *options,
 
     int code = strata_run_begin(host->s, &l.run, &l.run_fd);
     if (code == STRATA_OK)
-        code = strata_lander_begin(host->s);
+        code = st_lander_begin(host->s);
     int status = code == STRATA_OK ? work(&l, summary) : host_fail(host, code);
 
     if (l.run_fd >= 0)

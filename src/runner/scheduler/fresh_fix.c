@@ -3,6 +3,7 @@
 
 #include "actions/output/remarks.h"
 #include "actions/output/summaries/report.h"
+#include "api/internal/landing_exceptions.h"
 #include "base/util/text_scan.h"
 #include "engine/core/stored_phrases.h"
 
@@ -49,11 +50,11 @@ bool fresh_fix_confirm(struct own_tree *t, bool *is_cancelled)
 
     char output[TREE_ERROR_SIZE];
     int result = task_tree_check_commit(t, tip, output);
-    if (result == STRATA_BYPASS_UNCHECKED)
+    if (result == ST_BYPASS_UNCHECKED)
         return tree_call_fail(&t->caller, "cannot tell whether %s still needs a fix: %s", t->target,
                               output);
 
-    *is_cancelled = result == STRATA_BYPASS_PASSES;
+    *is_cancelled = result == ST_BYPASS_PASSES;
     if (*is_cancelled && fresh_fix_cancel(t->h, t->task, t->target) != STRATA_OK)
         return tree_call_fail(&t->caller, "%s", strata_last_error(t->s)->message);
     return true;

@@ -21,7 +21,7 @@ struct fresh_orders {
 };
 
 bool fresh_check_is_due(struct fresh_facts facts);
-/* `result` is STRATA_BYPASS_PASSES or its like. */
+/* `result` is ST_BYPASS_PASSES or its like. */
 struct fresh_orders fresh_check_decide(struct fresh_facts facts, int result);
 
 #endif

@@ -6,6 +6,7 @@
  * gets a remark, and the report begins with that. The remarks of a failure reach all clones, and keep them from
  * reusing worktrees (tree_rules_read()) until a pass removes them. Only a check that ran on the same branch is a pass.
  */
+#include "api/internal/landing_exceptions.h"
 #include "runner/scheduler/leader_process.h"
 
 #include "actions/output/remarks.h"
@@ -227,16 +228,16 @@ static int check_commit(struct fresh_check *check, const char *commit, char outp
                 host_format(h, "checking %s in a fresh worktree", subject));
 
     uint64_t began_ms = st_clock_ms(ST_CLOCK_AWAKE);
-    int result = STRATA_BYPASS_UNCHECKED;
+    int result = ST_BYPASS_UNCHECKED;
     for (unsigned tries = 0; tries <= check->tree.rules->check_retries && check->all->goes_on(NULL);
          tries++) {
         result = task_tree_check_commit(&check->tree, commit, output);
-        if (result != STRATA_BYPASS_FAILS)
+        if (result != ST_BYPASS_FAILS)
             break;
     }
 
     struct say_words span = say_span(st_clock_ms(ST_CLOCK_AWAKE) - began_ms);
-    if (result == STRATA_BYPASS_PASSES)
+    if (result == ST_BYPASS_PASSES)
         leader_show(check->p, RUN_NOTE, NULL,
                     host_format(h, "%s passes in a fresh worktree, after %s", subject, span.text));
     return result;
@@ -246,13 +247,13 @@ static int check_commit(struct fresh_check *check, const char *commit, char outp
 static int check_commit_or_tip(struct fresh_check *check, char output[TREE_ERROR_SIZE])
 {
     int result = check_commit(check, check->commit, output);
-    if (result == STRATA_BYPASS_PASSES || strcmp(check->commit, check->tip) == 0 ||
+    if (result == ST_BYPASS_PASSES || strcmp(check->commit, check->tip) == 0 ||
         !is_below_tip(check, check->commit))
         return result;
 
     char of_tip[TREE_ERROR_SIZE];
     int later = check_commit(check, check->tip, of_tip);
-    if (later == STRATA_BYPASS_UNCHECKED)
+    if (later == ST_BYPASS_UNCHECKED)
         return result;
 
     memcpy(check->commit, check->tip, sizeof check->commit);
@@ -260,17 +261,17 @@ static int check_commit_or_tip(struct fresh_check *check, char output[TREE_ERROR
     return later;
 }
 
-/* STRATA_BYPASS_NO_CHECK: the branch or its new commits are gone. */
+/* ST_BYPASS_NO_CHECK: the branch or its new commits are gone. */
 static int judge(struct fresh_check *check)
 {
     struct host *h = check->p->h;
     if (!find_last_commit(check)) {
         host_warn(h, "cannot check %s in a fresh worktree: %s", check->tree.target,
                   check->all->git.trouble);
-        return STRATA_BYPASS_UNCHECKED;
+        return ST_BYPASS_UNCHECKED;
     }
     if (check->commit[0] == '\0')
-        return STRATA_BYPASS_NO_CHECK;
+        return ST_BYPASS_NO_CHECK;
 
     check->facts.has_fix_task = has_fix_task(check);
     if (!fresh_check_is_due(check->facts))
@@ -286,7 +287,7 @@ static int judge(struct fresh_check *check)
     if (orders.records_failure) {
         tell(check, REMARK_FRESH_FAILED, finding, output);
         failing_target_note(h, check->tree.rules, check->commit, output);
-    } else if (result != STRATA_BYPASS_PASSES) {
+    } else if (result != ST_BYPASS_PASSES) {
         bool is_setup = st_text_starts(st_str_of(output), TREE_SETUP_FAILURE);
         const char *why = is_setup ? " (the setup failed)" : "";
         tell(check, REMARK_FRESH_UNKNOWN,
@@ -314,14 +315,14 @@ static int verdict_for(struct fresh_checks *all, const char *task)
     if (code != STRATA_OK) {
         host_warn(p->h, "cannot tell whether task %s needs a check in a fresh worktree: %s", task,
                   strata_last_error(p->h->s)->message);
-        return STRATA_BYPASS_UNCHECKED;
+        return ST_BYPASS_UNCHECKED;
     }
     if (!rules.rule.checks || !rules.rule.lands)
-        return STRATA_BYPASS_NO_CHECK;
+        return ST_BYPASS_NO_CHECK;
     if (!rules.rule.known && json_object_get(all->notes, task) != NULL) {
         host_warn(p->h, "cannot check task %s in a fresh worktree: %s", task,
                   tree_rules_lack(p->h, &rules));
-        return STRATA_BYPASS_UNCHECKED;
+        return ST_BYPASS_UNCHECKED;
     }
     if (!rules.rule.known || !is_of_branch(all, task, rules.rule.target))
         return NOT_NOW;
@@ -387,12 +388,12 @@ static bool check_all(struct fresh_checks *all)
          at = json_object_iter_next(all->commits, at)) {
         const char *task = json_object_iter_key(at);
         int verdict = verdict_for(all, task);
-        have_passed &= verdict != STRATA_BYPASS_FAILS && verdict != STRATA_BYPASS_UNCHECKED;
-        if (verdict == STRATA_BYPASS_UNCHECKED || verdict == NOT_NOW)
+        have_passed &= verdict != ST_BYPASS_FAILS && verdict != ST_BYPASS_UNCHECKED;
+        if (verdict == ST_BYPASS_UNCHECKED || verdict == NOT_NOW)
             continue;
 
         remark_write(all->p->h->s, task, REMARK_FRESH_UNKNOWN, NULL);
-        if (verdict == STRATA_BYPASS_PASSES && json_object_get(all->failures, task) != NULL)
+        if (verdict == ST_BYPASS_PASSES && json_object_get(all->failures, task) != NULL)
             remark_write(all->p->h->s, task, REMARK_FRESH_FAILED, NULL);
 
         const char *notes = out_json_get(all->notes, task);

@@ -1,4 +1,5 @@
 /* leader_orders.c - carries out the orders of the pure leader, and gives its notices their words. */
+#include "api/internal/worker_attempts.h"
 #include "runner/scheduler/leader_process.h"
 
 #include "actions/output/run_waits.h"
@@ -227,7 +228,7 @@ static void resume(struct leader_process *p)
 static void refund(struct leader_process *p, const char *task, uint32_t count)
 {
     for (uint32_t i = 0; i < count; i++)
-        if (strata_task_refund(p->h->s, task, "several tasks failed quickly in a row") != STRATA_OK)
+        if (st_task_refund(p->h->s, task, "several tasks failed quickly in a row") != STRATA_OK)
             host_warn(p->h, "task %s did not get its attempt back: %s", task,
                       strata_last_error(p->h->s)->message);
 

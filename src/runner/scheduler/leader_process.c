@@ -2,6 +2,7 @@
 #include "runner/scheduler/leader_process.h"
 
 #include "actions/output/remarks.h"
+#include "api/internal/landing_exceptions.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/process_link.h"
 #include "runner/scheduler/unused_worktrees.h"
@@ -298,7 +299,7 @@ static void say_if_shared(struct leader_process *p)
               in_git ? "a landing rule: strata rules --land BRANCH" : "Git, and a landing rule");
 }
 
-static int note_bypass(void *found, const strata_landing_bypass *bypass)
+static int note_bypass(void *found, const struct st_landing_bypass *bypass)
 {
     (void)bypass;
     *(bool *)found = true;
@@ -308,7 +309,7 @@ static int note_bypass(void *found, const strata_landing_bypass *bypass)
 static bool has_bypass(struct host *h)
 {
     bool is_found = false;
-    return strata_landing_bypass_each(h->s, note_bypass, &is_found) != STRATA_OK || is_found;
+    return st_landing_bypass_each(h->s, note_bypass, &is_found) != STRATA_OK || is_found;
 }
 
 static int exit_status(const struct leader_process *p)

@@ -1,4 +1,6 @@
 /* leader_sight.c - answers LEADER_LOOK: what other processes have recorded of landings and pauses. */
+#include "api/internal/merge_queue.h"
+#include "api/internal/pull_requests.h"
 #include "runner/scheduler/leader_process.h"
 
 #include "actions/output/landing_output.h"
@@ -25,7 +27,7 @@ static int note_landing(void *arg, const strata_landing *landing)
     return look->sight.has_work_to_land;
 }
 
-static int note_request(void *tasks, const strata_landing_request *request)
+static int note_request(void *tasks, const struct st_landing_request *request)
 {
     if (out_request_rests(request))
         (void)json_object_set_new(tasks, request->task, json_true());
@@ -35,12 +37,12 @@ static int note_request(void *tasks, const strata_landing_request *request)
 /* A pull request may have been merged since the last run. Only an idle lander has asked about all. */
 static bool has_asked_forge(struct leader_process *p)
 {
-    strata_lander lander;
-    return p->lander.runs && p->lander_is_idle &&
-           strata_lander_get(p->h->s, &lander) == STRATA_OK && lander.task[0] == '\0';
+    struct st_lander lander;
+    return p->lander.runs && p->lander_is_idle && st_lander_get(p->h->s, &lander) == STRATA_OK &&
+           lander.task[0] == '\0';
 }
 
-static int note_halt(void *arg, const strata_landing_halt *halt)
+static int note_halt(void *arg, const struct st_landing_halt *halt)
 {
     struct leader_look *look = arg;
     look->sight.queue_is_halted = true;
@@ -72,20 +74,20 @@ static void read_landing(struct leader_look *look)
     (void)out_landing_guarded(s, &guarded);
     look->awaited_tasks = guarded;
     if (has_asked_forge(look->p))
-        (void)strata_landing_request_each(s, note_request, guarded);
+        (void)st_landing_request_each(s, note_request, guarded);
     (void)strata_landing_each(s, note_landing, look);
 
     json_auto_t *targets = json_object();
     look->remote_targets = targets;
-    (void)strata_landing_hold_each(s, note_halt, look);
+    (void)st_landing_hold_each(s, note_halt, look);
 
     /* Only a lander closes the case, and one runs only while a task is to land. So a case without
      * such a task is old. */
     if (json_object_size(targets) > 0)
         (void)strata_landing_each(s, note_halted_task, look);
 
-    strata_lander lander;
-    if (look->sight.has_work_to_land && strata_lander_get(s, &lander) == STRATA_OK)
+    struct st_lander lander;
+    if (look->sight.has_work_to_land && st_lander_get(s, &lander) == STRATA_OK)
         look->sight.lander_has_task = lander.task[0] != '\0';
 }
 

@@ -4,6 +4,7 @@
 #include "actions/machine/dashboard_link.h"
 #include "actions/machine/machine_files.h"
 #include "api/commits/git_tree.h"
+#include "api/internal/merge_queue.h"
 #include "base/util/text_scan.h"
 #include "runner/scheduler/unused_worktrees.h"
 
@@ -81,8 +82,8 @@ void leftover_unlock(const json_t *locks)
 
 static bool is_anyone_at_work(struct leftover_walk *w)
 {
-    strata_lander lander;
-    if (strata_lander_get(w->h->s, &lander) != STRATA_OK || lander.runs)
+    struct st_lander lander;
+    if (st_lander_get(w->h->s, &lander) != STRATA_OK || lander.runs)
         return true;
 
     struct st_pathname work = st_path_in(strata_state_dir(w->h->s), "work");

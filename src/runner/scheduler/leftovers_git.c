@@ -1,4 +1,5 @@
 /* leftovers_git.c - the work trees and references that Strata has left; see leftovers.h. */
+#include "api/commits/git_target.h"
 #include "runner/scheduler/leftovers.h"
 
 #include "api/commits/git_run_branch.h"
@@ -326,7 +327,7 @@ void leftover_references(struct leftover_walk *w)
     ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
     if (!st_git_do(tree_git_in(&caller, w->trees.root), "for-each-ref",
                    "--format=%(refname) %(objectname) %(worktreepath)", (TASK_BRANCHES "*"),
-                   (LEFT_BRANCHES "*"), STRATA_LANDING_PINS, ST_GIT_KEPT)) {
+                   (LEFT_BRANCHES "*"), ST_LANDING_PINS, ST_GIT_KEPT)) {
         keep(w, "refs/heads/strata/", "the branches of tasks", LEFTOVER_STAYS,
              host_format(w->h, "%s", caller.error));
         return;

@@ -1,4 +1,5 @@
 /* leftovers_tasks.c - the worktrees, branches and pins of tasks that have ended, for `clean`; see leftovers.h. */
+#include "api/commits/git_target.h"
 #include "runner/scheduler/leftovers.h"
 
 #include "base/util/text_scan.h"
@@ -161,7 +162,7 @@ static void clean_reference(struct cleaning *c, const char *remote, struct st_st
     uint64_t made_s = strtoull(take_field(c, &line), NULL, 10);
     const char *tree = take_field(c, &line);
 
-    bool is_pin = st_text_starts(st_str_of(ref), STRATA_LANDING_PINS);
+    bool is_pin = st_text_starts(st_str_of(ref), ST_LANDING_PINS);
     const char *task = is_pin ? out_json_get(c->owners, commit) : task_of_branch(c, ref, made_s);
     const char *name = remote != NULL ? host_format(w->h, "%s:%s", remote, ref) : ref;
     const char *what = host_format(w->h, "commit %.12s of task %s", commit, task);
@@ -186,9 +187,9 @@ static void clean_references(struct cleaning *c, const char *remote)
         .args = ST_GIT_ARGS(
             "for-each-ref",
             "--format=%(objectname)\t%(refname)\t%(committerdate:unix)\t%(worktreepath)",
-            (TASK_BRANCHES "*"), (LEFT_BRANCHES "*"), STRATA_LANDING_PINS)};
+            (TASK_BRANCHES "*"), (LEFT_BRANCHES "*"), ST_LANDING_PINS)};
     struct st_git_call there = {
-        .args = ST_GIT_ARGS("ls-remote", "--", remote, (STRATA_LANDING_PINS "*")), .network = true};
+        .args = ST_GIT_ARGS("ls-remote", "--", remote, (ST_LANDING_PINS "*")), .network = true};
     if (!st_git_do_call(root_git(c), remote != NULL ? there : here)) {
         leftover_tell(&c->w, remote != NULL ? remote : "refs/", "refs of tasks", LEFTOVER_STAYS,
                       host_format(c->w.h, "%s", c->caller.error));

@@ -4,6 +4,7 @@
 #include "actions/output/plan_files.h"
 #include "api/internal/remote_ledger.h"
 #include "api/internal/run_sharing.h"
+#include "api/internal/uncommitted_work.h"
 
 bool run_target_exists(struct own_tree *t, bool fetches)
 {
@@ -70,7 +71,7 @@ struct unseen_work run_unseen_work(struct host *h, struct own_tree *t)
             host_format(h, "agents start from %s, which lacks commits of your branch", t->target);
 
     const char *names;
-    if (strata_uncommitted_files(h->s, &names) != STRATA_OK)
+    if (st_uncommitted_files(h->s, &names) != STRATA_OK)
         return unseen;
 
     names = without_personal_files(h, root, host_format(h, "%s", names));

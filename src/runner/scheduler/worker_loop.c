@@ -2,6 +2,7 @@
 #include "actions/tasks/partial_work.h"
 #include "actions/tasks/planned_twice.h"
 #include "api/internal/remote_ledger.h"
+#include "api/internal/worker_attempts.h"
 #include "base/os/job_note.h"
 #include "base/os/process_link.h"
 #include "engine/causal/stage.h"
@@ -118,7 +119,7 @@ static int await_rests(struct worker *w, bool *must_wait)
     bool has_rest;
     int code = partial_work_link(w->h->s, &has_rest);
     if (code == STRATA_OK && has_rest)
-        code = strata_task_set_aside(w->h->s, task->id, task->token, &why);
+        code = st_task_set_aside(w->h->s, task->id, task->token, &why);
 
     *must_wait = why != NULL;
     return code;

@@ -5,6 +5,7 @@
  * lapsed meanwhile is given back. Otherwise the next agent that takes the task would count the lapse. If one
  * has done so already, the attempt is refunded. A worker that was killed can do neither, so its lapse counts.
  */
+#include "api/internal/worker_attempts.h"
 #include "base/os/disk_space.h"
 #include "engine/causal/stage.h"
 #include "engine/core/stored_phrases.h"
@@ -138,7 +139,7 @@ static bool refund(struct worker *w, const char *why)
 
     int code;
     do
-        code = strata_task_refund(w->h->s, w->attempt.task.id, why);
+        code = st_task_refund(w->h->s, w->attempt.task.id, why);
     while (host_try_again(w->h, code, 0, 0));
     return code == STRATA_OK;
 }

@@ -1,5 +1,6 @@
 /* worker_worktree.c - where a worker's command runs: in the task's own work tree, or in the shared one. */
 #include "actions/output/remarks.h"
+#include "api/internal/landing_exceptions.h"
 #include "api/internal/lost_prerequisite.h"
 #include "base/os/sandbox_relay.h"
 #include "base/util/text_scan.h"
@@ -177,7 +178,7 @@ struct bypass_search {
     char *commit;
 };
 
-static int note_bypassed_commit(void *arg, const strata_landing_bypass *bypass)
+static int note_bypassed_commit(void *arg, const struct st_landing_bypass *bypass)
 {
     const struct bypass_search *search = arg;
     if (strcmp(bypass->task, search->task) == 0)
@@ -190,7 +191,7 @@ bool work_bypassed_commit(struct worker *w, char commit[ST_OBJECT_ID_SIZE])
 {
     commit[0] = '\0';
     struct bypass_search search = {w->attempt.task.id, commit};
-    (void)strata_landing_bypass_each(w->h->s, note_bypassed_commit, &search);
+    (void)st_landing_bypass_each(w->h->s, note_bypassed_commit, &search);
     return st_object_id_valid(commit);
 }
 

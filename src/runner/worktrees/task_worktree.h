@@ -284,7 +284,7 @@ void tree_moves_release(struct tree_moves *moves);
 struct tree_bypass {
     char agent[STRATA_NAME_SIZE_MAX + 1];
     char since[ST_OBJECT_ID_SIZE], tip[ST_OBJECT_ID_SIZE]; /* of the target: before it, and now */
-    json_t *commits;                                       /* lines; see strata_landing_bypass */
+    json_t *commits;                                       /* lines; see struct st_landing_bypass */
 };
 
 struct st_pathname task_tree_common_dir(const struct own_tree *t);
@@ -312,7 +312,7 @@ bool task_tree_find_lost(struct own_tree *t, struct tree_bypass *b);
 
 /* --- task_worktree_check.c ------------------------------------------------------------------------ */
 
-/* Runs the set-up and the check in another tree. Returns STRATA_BYPASS_PASSES or its like. */
+/* Runs the set-up and the check in another tree. Returns ST_BYPASS_PASSES or its like. */
 int task_tree_check_commit(struct own_tree *t, const char *commit, char output[TREE_ERROR_SIZE]);
 
 /* --- task_worktree_left.c ------------------------------------------------------------------------- */

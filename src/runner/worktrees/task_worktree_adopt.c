@@ -4,6 +4,8 @@
  * Later attempts here rebase and squash that commit, so Git cannot tell that the worktree has its work.
  * Its state lists the adopted commits instead.
  */
+#include "api/commits/git_target.h"
+#include "api/internal/merge_queue.h"
 #include "runner/worktrees/task_worktree.h"
 
 #include "api/commits/change_record.h"
@@ -46,7 +48,7 @@ static bool is_superseded(struct own_tree *t, const char *tip, const char *commi
 {
     struct st_git *git = task_root_git(t);
     bool was_handed_in = task_tree_has_adopted(t, tip) ||
-                         st_git_has_commit(git, host_format(t->h, STRATA_LANDING_PINS "%s", tip));
+                         st_git_has_commit(git, host_format(t->h, ST_LANDING_PINS "%s", tip));
     return was_handed_in || st_git_is_ancestor(git, tip, commit) ||
            st_git_is_ancestor(git, tip, t->start);
 }
@@ -105,7 +107,7 @@ static bool read_bases(struct own_tree *t, struct st_bases *known)
 {
     strata_attribute bases;
     const char *entity = host_format(t->h, "#%s", t->task);
-    int code = strata_fact_get(t->s, entity, STRATA_LANDING_BASES, 0, &bases);
+    int code = strata_fact_get(t->s, entity, ST_LANDING_BASES, 0, &bases);
     if (code != STRATA_OK && code != STRATA_NOT_FOUND)
         return tree_call_fail(&t->caller, "%s", strata_last_error(t->s)->message);
 

@@ -1,4 +1,5 @@
 /* task_worktree_check.c - runs a task's set-up and check on a commit, in a fresh tree; see task_worktree.h. */
+#include "api/internal/landing_exceptions.h"
 #include "runner/worktrees/task_worktree.h"
 
 #include "base/os/utf8_snprintf.h"
@@ -33,13 +34,13 @@ static int prepare_and_check(struct own_tree *fresh, struct limited_check *check
                                            .rules = rules};
     ST_AUTO(st_buf_release) struct st_buf included = {.alloc = st_alloc_libc()};
     if (!tree_list_included(&preparation, &included))
-        return STRATA_BYPASS_UNCHECKED;
+        return ST_BYPASS_UNCHECKED;
 
     preparation.included = st_buf_str(&included);
 
     /* A setup also fails while a registry is down, so that is no verdict on the code. */
     if (tree_prepare(&preparation) != TREE_PREPARED || !goes_on(check))
-        return STRATA_BYPASS_UNCHECKED;
+        return ST_BYPASS_UNCHECKED;
 
     /* One stream keeps the order of the lines. */
     const char *const argv[] = {
@@ -49,23 +50,22 @@ static int prepare_and_check(struct own_tree *fresh, struct limited_check *check
     fresh->caller.mark = st_mark_new();
     int status = tree_call(&fresh->caller, tree_start_dir(fresh->path.text, rules).text, argv);
     if (status == 0)
-        return STRATA_BYPASS_PASSES;
+        return ST_BYPASS_PASSES;
 
     if (status < 0 && is_over(check)) {
         (void)tree_call_fail(&fresh->caller, "the check did not end in time");
-        return STRATA_BYPASS_FAILS;
+        return ST_BYPASS_FAILS;
     }
-    return status < 0 || status == STATUS_CANNOT_RUN ? STRATA_BYPASS_UNCHECKED
-                                                     : STRATA_BYPASS_FAILS;
+    return status < 0 || status == STATUS_CANNOT_RUN ? ST_BYPASS_UNCHECKED : ST_BYPASS_FAILS;
 }
 
 int task_tree_check_commit(struct own_tree *t, const char *commit, char output[TREE_ERROR_SIZE])
 {
     output[0] = '\0';
     if (!t->rules->rule.checks)
-        return STRATA_BYPASS_NO_CHECK;
+        return ST_BYPASS_NO_CHECK;
     if (!t->rules->rule.known)
-        return STRATA_BYPASS_UNCHECKED;
+        return ST_BYPASS_UNCHECKED;
 
     struct tree_environment environment = {0};
     tree_environment_make(t->h, t->trees, t->rules, &environment);
@@ -80,10 +80,10 @@ int task_tree_check_commit(struct own_tree *t, const char *commit, char output[T
         .rules = t->rules,
         .caller = {.goes_on = goes_on, .arg = &check, .environment = environment.list}};
 
-    int result = STRATA_BYPASS_UNCHECKED;
+    int result = ST_BYPASS_UNCHECKED;
     if (task_tree_lock(&fresh, true) && task_tree_make_detached(&fresh, commit))
         result = prepare_and_check(&fresh, &check);
-    if (result != STRATA_BYPASS_PASSES)
+    if (result != ST_BYPASS_PASSES)
         st_format_whole(output, TREE_ERROR_SIZE, "%s", fresh.caller.error);
 
     /* It has to go also after a signal. */

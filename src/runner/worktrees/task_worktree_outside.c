@@ -4,6 +4,7 @@
  * Git does not record who has added a work tree, or who has reset a branch. So this finds what has happened
  * since the watch began and cannot be traced to a person. Its words blame no one.
  */
+#include "api/internal/landing_exceptions.h"
 #include "runner/worktrees/task_worktree.h"
 
 #include "base/git/git_changes.h"
@@ -162,7 +163,7 @@ static bool may_be_agents_reset(struct own_tree *t, const struct target_move *mo
 static bool add_lost(struct own_tree *t, const struct target_move *move, struct tree_bypass *b)
 {
     if (!st_git_do(task_root_git(t), "log", "--no-show-signature",
-                   ("--format=" STRATA_BYPASS_LOST "%H %s"), move->from, "--not", b->tip, "--"))
+                   ("--format=" ST_BYPASS_LOST "%H %s"), move->from, "--not", b->tip, "--"))
         return false;
 
     for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;) {

@@ -5,6 +5,7 @@
  * merge. So its tree gets them before it starts. They then stay in the tree's history, because only that
  * tells the lander that the work has them.
  */
+#include "api/internal/pull_requests.h"
 #include "runner/worktrees/task_worktree.h"
 
 #include <stdlib.h>
@@ -12,7 +13,7 @@
 #define BRANCH_PREFIX "strata/"
 
 struct request_branch {
-    strata_landing_request record;
+    struct st_landing_request record;
     char name[2 * ST_GIT_REF_SIZE]; /* with the remote's */
     char head[ST_OBJECT_ID_SIZE];
 };
@@ -20,13 +21,13 @@ struct request_branch {
 /* A confined tree has references of its own, so Git is asked in the person's. */
 static bool find_branch(struct own_tree *t, bool fetches, struct request_branch *b)
 {
-    const strata_landing_request *record = &b->record;
+    const struct st_landing_request *record = &b->record;
     if (t->rules->via[0] == '\0' || t->place.remote[0] == '\0' ||
-        strata_landing_request_get(t->s, t->task, &b->record) != STRATA_OK)
+        st_landing_request_get(t->s, t->task, &b->record) != STRATA_OK)
         return false;
 
-    bool has_branch = record->state >= STRATA_REQUEST_PUSHED &&
-                      record->state != STRATA_REQUEST_MERGED && record->own[0] != '\0';
+    bool has_branch = record->state >= ST_PULL_REQUEST_PUSHED &&
+                      record->state != ST_PULL_REQUEST_MERGED && record->own[0] != '\0';
     if (!has_branch || strcmp(record->target, t->target) != 0 ||
         strncmp(record->branch, BRANCH_PREFIX, strlen(BRANCH_PREFIX)) != 0)
         return false;

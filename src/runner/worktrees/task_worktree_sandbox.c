@@ -3,6 +3,7 @@
  *
  * Each has its own references. The target is copied into the tree, and the task's branch out of it.
  */
+#include "api/commits/git_target.h"
 #include "runner/worktrees/task_worktree.h"
 
 bool task_tree_is_confined(const struct own_tree *t)
@@ -122,9 +123,9 @@ void task_tree_pass_on(struct own_tree *t)
         return;
 
     char commit[ST_OBJECT_ID_SIZE];
-    char pin[sizeof STRATA_LANDING_PINS + ST_OBJECT_ID_SIZE];
+    char pin[sizeof ST_LANDING_PINS + ST_OBJECT_ID_SIZE];
     (void)snprintf(commit, sizeof commit, "%s", d.commit);
-    (void)snprintf(pin, sizeof pin, STRATA_LANDING_PINS "%s", commit);
+    (void)snprintf(pin, sizeof pin, ST_LANDING_PINS "%s", commit);
     if (!st_exists(st_git_own_file(t->path.text, pin).text))
         return;
 

@@ -6,6 +6,8 @@
  * has brought it, and if it was made in this tree, or is a copy, a squash or a merge of such commits.
  * For other things that the agent may have done to the target, see task_worktree_outside.c.
  */
+#include "api/internal/landing_exceptions.h"
+#include "api/internal/pull_requests.h"
 #include "runner/worktrees/task_worktree.h"
 
 #include "api/commits/change_record.h"
@@ -198,7 +200,7 @@ static void pick_own(struct st_str log, const struct arrival_marks *marks, json_
             continue;
 
         char line[ST_PATH_SIZE];
-        (void)snprintf(line, sizeof line, "%s%.*s %.*s", is_own ? "" : STRATA_BYPASS_UNSURE,
+        (void)snprintf(line, sizeof line, "%s%.*s %.*s", is_own ? "" : ST_BYPASS_UNSURE,
                        (int)commit.n, commit.p, (int)subject.n, subject.n > 0 ? subject.p : "");
         size_t place = is_own ? 0 : json_object_size(own);
         out_need_memory(json_array_insert_new(lines, place, json_string_nocheck(line)) == 0);
@@ -250,7 +252,7 @@ static void note_result_without_step(struct own_tree *t, const struct tree_bypas
 }
 
 /* The forge may merge a pull request while its task is with an agent again. */
-static int note_request(void *bases, const strata_landing_request *request)
+static int note_request(void *bases, const struct st_landing_request *request)
 {
     if (request->commit[0] != '\0' && request->base[0] != '\0')
         out_need_memory(json_object_set_new(bases, request->commit, json_string(request->base)) ==
@@ -266,7 +268,7 @@ static bool find_landed(struct own_tree *t, const struct tree_bypass *b, const c
     if (strata_fact_each(t->s, &steps, note_step, &(struct step_search){log, bases}) != STRATA_OK)
         return false;
     note_result_without_step(t, b, bases);
-    if (strata_landing_request_each(t->s, note_request, bases) != STRATA_OK)
+    if (st_landing_request_each(t->s, note_request, bases) != STRATA_OK)
         return false;
 
     for (void *at = json_object_iter(bases); at != NULL; at = json_object_iter_next(bases, at)) {
@@ -285,8 +287,8 @@ static bool find_landed(struct own_tree *t, const struct tree_bypass *b, const c
 
 static bool has_request(struct own_tree *t)
 {
-    strata_landing_request request;
-    return strata_landing_request_get(t->s, t->task, &request) == STRATA_OK &&
+    struct st_landing_request request;
+    return st_landing_request_get(t->s, t->task, &request) == STRATA_OK &&
            request.commit[0] != '\0';
 }
 
@@ -377,26 +379,25 @@ const char *task_tree_open_bypass(struct own_tree *t, const struct tree_bypass *
     out_need_memory(!commits.failed);
 
     char output[TREE_ERROR_SIZE];
-    strata_landing_bypass bypass = {.size = sizeof bypass,
-                                    .task = t->task,
-                                    .agent = b->agent,
-                                    .target = t->target,
-                                    .commit = b->tip,
-                                    .commits = commits.p,
-                                    .check = task_tree_check_commit(t, b->tip, output),
-                                    .output = output};
-    if (strata_landing_bypass_open(t->s, &bypass) == STRATA_OK)
+    struct st_landing_bypass bypass = {.task = t->task,
+                                       .agent = b->agent,
+                                       .target = t->target,
+                                       .commit = b->tip,
+                                       .commits = commits.p,
+                                       .check = task_tree_check_commit(t, b->tip, output),
+                                       .output = output};
+    if (st_landing_bypass_open(t->s, &bypass) == STRATA_OK)
         end_watch(t);
     else
         host_warn(t->h, "the pending item for task %s was not opened yet: %s", t->task,
                   strata_last_error(t->s)->message);
 
-    static const char *const words[] = {[STRATA_BYPASS_UNCHECKED] = "the check could not run",
-                                        [STRATA_BYPASS_PASSES] = "the check passes",
-                                        [STRATA_BYPASS_FAILS] = "the check fails",
-                                        [STRATA_BYPASS_NO_CHECK] = "there is no check"};
+    static const char *const words[] = {[ST_BYPASS_UNCHECKED] = "the check could not run",
+                                        [ST_BYPASS_PASSES] = "the check passes",
+                                        [ST_BYPASS_FAILS] = "the check fails",
+                                        [ST_BYPASS_NO_CHECK] = "there is no check"};
     const char *first = json_string_value(json_array_get(b->commits, 0));
-    bool is_sure = strchr(STRATA_BYPASS_UNSURE STRATA_BYPASS_LOST, first[0]) == NULL;
+    bool is_sure = strchr(ST_BYPASS_UNSURE ST_BYPASS_LOST, first[0]) == NULL;
     if (!is_sure)
         return host_format(t->h, "%s may have moved %s in task %s, and %s; see `strata pending`",
                            b->agent, t->target, t->task, words[bypass.check]);

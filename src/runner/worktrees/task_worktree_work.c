@@ -1,4 +1,5 @@
 /* task_worktree_work.c - committing the work in a task's tree; see task_worktree.h. */
+#include "api/internal/uncommitted_work.h"
 #include "runner/worktrees/task_worktree.h"
 
 #include "actions/output/commit_message.h"
@@ -41,7 +42,7 @@ struct changes {
     bool any, is_refused;
 };
 
-static int note_change(void *arg, const strata_uncommitted *file)
+static int note_change(void *arg, const struct st_uncommitted *file)
 {
     struct changes *c = arg;
     if (file->is_recorded && c->skips_recorded)
@@ -76,7 +77,7 @@ static bool read_changes(struct changes *c)
     c->unmoved = unmoved;
     c->any = task_tree_is_merging(t);
 
-    int code = strata_uncommitted_each(s, note_change, c);
+    int code = st_uncommitted_each(s, note_change, c);
     if (code != STRATA_OK)
         tree_call_fail(&t->caller, "%s", strata_last_error(s)->message);
     c->unmoved = NULL;

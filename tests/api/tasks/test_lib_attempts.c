@@ -1,4 +1,5 @@
 /* test_lib_attempts.c - what a worker does with a task that cannot go on now, through the C API. */
+#include "api/internal/worker_attempts.h"
 #include "support/lib_world.h"
 
 #include <stdlib.h>
@@ -68,13 +69,13 @@ static void test_a_refund_gives_one_attempt_back(void **state)
     (void)state;
     fail_once(60000);
     expect("deferred", 1);
-    ok(ann, strata_task_refund(ann, "1", "no login"));
+    ok(ann, st_task_refund(ann, "1", "no login"));
     expect("ready", 0);
 
     fail_once(0);
     fail_once(0);
     expect("failed", 1);
-    ok(ann, strata_task_refund(ann, "1", "no login"));
+    ok(ann, st_task_refund(ann, "1", "no login"));
     expect("ready", 1);
     fail_once(0);
     expect("failed", 1);
@@ -83,7 +84,7 @@ static void test_a_refund_gives_one_attempt_back(void **state)
 static const char *set_aside(void)
 {
     const char *why;
-    ok(ann, strata_task_set_aside(ann, "1", taken.token, &why));
+    ok(ann, st_task_set_aside(ann, "1", taken.token, &why));
     return why;
 }
 

@@ -13,6 +13,7 @@
 #include "api/files/views/adopted_layout.h"
 #include "api/internal/front_files.h"
 #include "api/internal/front_sharing.h"
+#include "api/internal/uncommitted_work.h"
 #include "engine/core/agent_address.h"
 
 #define TOLD_FOLDER "told-files"
@@ -80,7 +81,7 @@ static void note_skipped(void *arg, const struct st_remark *remark)
         st_buf_add(&w->skipped, remark->path, strlen(remark->path) + 1);
 }
 
-static int note_uncommitted(void *arg, const strata_uncommitted *file)
+static int note_uncommitted(void *arg, const struct st_uncommitted *file)
 {
     struct stranded_search *w = arg;
     if (!file->is_recorded)
@@ -172,7 +173,7 @@ int st_stranded_work_each(strata *s, const char *task, st_stranded_work_visit *v
     ST_AUTO(stranded_search_release)
     struct stranded_search w = {.s = s, .visit = visit, .arg = arg};
     w.skipped = w.uncommitted = st_buf_new();
-    int code = strata_uncommitted_each(s, note_uncommitted, &w);
+    int code = st_uncommitted_each(s, note_uncommitted, &w);
     if (code == STRATA_OK)
         code = strata_file_each(s, note_tracked, &w);
     if (code == STRATA_OK && w.tracks_directory) {

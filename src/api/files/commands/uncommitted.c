@@ -8,6 +8,7 @@
 #include "api/files/update/inherited_files.h"
 #include "api/files/update/locking.h"
 #include "api/internal/ledger_home.h"
+#include "api/internal/uncommitted_work.h"
 #include "base/git/git_changes.h"
 
 #include <stdio.h>
@@ -235,8 +236,8 @@ static int record_edits_and_read_changes(struct tree_survey *v)
     return read_changes(v);
 }
 
-int strata_uncommitted_each(strata *s, int (*visit)(void *arg, const strata_uncommitted *file),
-                            void *arg)
+int st_uncommitted_each(strata *s, int (*visit)(void *arg, const struct st_uncommitted *file),
+                        void *arg)
 {
     ST_ENTER(s);
     ST_AUTO(survey_release) struct tree_survey v = {.s = s};
@@ -253,10 +254,10 @@ int strata_uncommitted_each(strata *s, int (*visit)(void *arg, const strata_unco
         if (st_git_answered(&v.tree.git) != ST_OK)
             return st_lib_fault(s, &v.tree.fault);
 
-        strata_uncommitted file = {.path = change.path,
-                                   .is_staged = change.unstaged == ' ',
-                                   .is_in_conflict = st_git_change_is_conflict(&change),
-                                   .is_recorded = verdict == IS_RECORDED};
+        struct st_uncommitted file = {.path = change.path,
+                                      .is_staged = change.unstaged == ' ',
+                                      .is_in_conflict = st_git_change_is_conflict(&change),
+                                      .is_recorded = verdict == IS_RECORDED};
         if (verdict != IS_NO_WORK)
             code = visit(arg, &file);
     }
@@ -270,7 +271,7 @@ struct naming {
     size_t named, unnamed;
 };
 
-static int name_file(void *arg, const strata_uncommitted *file)
+static int name_file(void *arg, const struct st_uncommitted *file)
 {
     struct naming *n = arg;
     if (file->is_recorded)
@@ -286,13 +287,13 @@ static int name_file(void *arg, const strata_uncommitted *file)
 int st_uncommitted_names(strata *s, struct st_buf *names)
 {
     struct naming naming = {.names = names};
-    int code = strata_uncommitted_each(s, name_file, &naming);
+    int code = st_uncommitted_each(s, name_file, &naming);
     if (naming.unnamed > 0)
         st_buf_printf(names, " and %zu more", naming.unnamed);
     return names->failed ? st_lib_no_memory(s) : code;
 }
 
-int strata_uncommitted_files(strata *s, const char **names)
+int st_uncommitted_files(strata *s, const char **names)
 {
     ST_ENTER(s);
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();

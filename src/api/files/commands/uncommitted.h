@@ -1,7 +1,7 @@
 /*
  * uncommitted.h - what is an agent's uncommitted work in a work tree.
  *
- * strata_uncommitted_each() is the one judge: `done` refuses what it finds, and `run` commits that, and
+ * st_uncommitted_each() is the one judge: `done` refuses what it finds, and `run` commits that, and
  * removes no tree that has any. It leaves a changed file out only if nothing of the change can get lost.
  */
 #ifndef ST_UNCOMMITTED_H

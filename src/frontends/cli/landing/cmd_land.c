@@ -1,6 +1,7 @@
 /* cmd_land.c - `land`: checks the tasks that wait to land, and moves their target. */
 #include "actions/output/landing_output.h"
 #include "actions/output/pull_request_output.h"
+#include "api/internal/merge_queue.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/process_link.h"
 #include "base/os/process_sandbox.h"
@@ -71,7 +72,7 @@ static void command_ahead(void *arg, const char *order, const char *argv[LANDING
     }
 }
 
-static int note_forge_halt(void *is_failing, const strata_landing_halt *halt)
+static int note_forge_halt(void *is_failing, const struct st_landing_halt *halt)
 {
     *(bool *)is_failing |= out_halt_is_for_forge(halt);
     return STRATA_OK;
@@ -80,7 +81,7 @@ static int note_forge_halt(void *is_failing, const strata_landing_halt *halt)
 static bool is_forge_failing(struct cli *c)
 {
     bool is_failing = false;
-    (void)strata_landing_hold_each(c->s, note_forge_halt, &is_failing);
+    (void)st_landing_hold_each(c->s, note_forge_halt, &is_failing);
     return is_failing;
 }
 

@@ -2,6 +2,7 @@
 #include "actions/output/commit_message.h"
 #include "actions/output/task_output.h"
 #include "actions/tasks/landing_advice.h"
+#include "api/internal/merge_queue.h"
 #include "base/os/process.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/cli.h"
@@ -305,9 +306,9 @@ static bool wants_landing(struct undo_talk *talk)
     if (c->json || c->quiet || !cli_can_ask() || !revert_is(talk, STRATA_STAGE_LANDING))
         return false;
 
-    strata_lander lander;
+    struct st_lander lander;
     uint64_t count = 0;
-    if (strata_lander_get(c->s, &lander) != STRATA_OK || lander.runs ||
+    if (st_lander_get(c->s, &lander) != STRATA_OK || lander.runs ||
         strata_landing_count(c->s, &count) != STRATA_OK)
         return false;
 

@@ -4,6 +4,7 @@
  * They are read from the workspace each time, so they also show what other agents do. If a read fails,
  * its line is missing until the next time.
  */
+#include "api/internal/merge_queue.h"
 #include "frontends/cli/run/run_screen.h"
 
 #include "actions/output/attempt_files.h"
@@ -248,8 +249,8 @@ static void add_landings(strata *s, struct live_frame *frame)
     if (frame->listed == 0)
         return;
 
-    strata_lander lander;
-    if (strata_lander_get(s, &lander) == STRATA_OK && lander.task[0] != '\0')
+    struct st_lander lander;
+    if (st_lander_get(s, &lander) == STRATA_OK && lander.task[0] != '\0')
         add_line(frame, "  to land: %s; %s: %s for %s", frame->list, lander.task, lander.step,
                  report_span(growth(frame->now_ms, lander.since_ms)).text);
     else
