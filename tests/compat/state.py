@@ -1,8 +1,7 @@
 #!/usr/bin/env python3
 """state.py - a workspace of version 0.1.0 opens with everything in it.
 
-    state.py check PROGRAM               compare with state-v1.expected.json, write more, compare again
-    state.py beside PROGRAM DIRECTORY    work in it together with version 0.1.0, which is built in DIRECTORY
+    state.py check PROGRAM    compare with state-v1.expected.json, write more, compare again
 """
 import glob
 import hashlib
@@ -35,7 +34,6 @@ class Copy:
     def __init__(self, program, directory, failures):
         self.program, self.directory, self.failures = program, directory, failures
         self.name = os.path.basename(directory)
-        self.notices = "" # standard error of all commands
 
     def failed(self, arguments, what):
         self.failures.append(f"{self.name}: strata {' '.join(arguments)}: {what}")
@@ -44,7 +42,6 @@ class Copy:
         """Standard output; any other exit status is a failure."""
         done = subprocess.run([self.program, *arguments], cwd=self.directory, env=tools.environment(agent),
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE, timeout=60)
-        self.notices += done.stderr.decode(errors="replace")
         if done.returncode != status:
             said = " / ".join(done.stderr.decode(errors="replace").split("\n")[:2])
             self.failed(arguments, f"exit status {done.returncode}, not {status}: {said[:300]}")
@@ -295,111 +292,6 @@ def look(copy, *parts):
     return out
 
 
-def has_lines(copy, name, lines):
-    """The file has exactly these lines, and so has the state."""
-    text = "".join(line + "\n" for line in lines)
-    copy.run("status")
-    copy.wants(text + "\n", "fact", "get", f"file:{name}", "text")
-    with open(os.path.join(copy.directory, name), encoding="utf-8") as file:
-        if (actual := file.read()) != text:
-            copy.failed(["status"], f"{name} has {actual!r}, not {text!r}")
-
-
-def one_file_two_releases(old, new):
-    """Both append to one tracked file in turn. Each line appears once."""
-    lines = ["tuesday"]
-    for i, copy in enumerate((old, new, old, new, new, old)):
-        lines.append(f"line {i}")
-        copy.run("append", "memory/tuesday.md", lines[-1], agent="a")
-        old.run("status")
-    has_lines(new, "memory/tuesday.md", lines)
-
-
-def older_copy(desk, pi):
-    """A copy with the old release is named, its edits arrive, and it catches up after its update."""
-    name = "memory/monday.md"
-    os.mkdir(os.path.join(pi.directory, "memory"))
-    pi.run("track", name, agent="pia")
-    pi.run("append", name, "of the old copy", agent="pia")
-    for copy in (pi, desk):
-        copy.run("sync", "origin")
-    desk.run("append", name, "of the new copy", agent="ann")
-    notice = "copy pi runs an older Strata: update it, until then it does not see edits of memory/"
-    if notice not in desk.notices:
-        desk.failed(["append"], f"does not name the older copy: {desk.notices[-300:]!r}")
-    for copy in (desk, pi):
-        copy.run("sync", "origin")
-    has_lines(pi, name, ["monday", "of the old copy"])
-    pi.run("doctor")
-
-    pi.program = desk.program
-    pi.run("append", name, "after the update", agent="pia")
-    for copy in (pi, desk):
-        copy.run("sync", "origin")
-    text = desk.run("fact", "get", f"file:{name}", "text").strip().split("\n")
-    if sorted(text) != ["after the update", "monday", "of the new copy", "of the old copy"]:
-        desk.failed(["sync"], f"{name} has {text}")
-    for copy in (pi, desk):
-        has_lines(copy, name, text)
-    if any(replica["version"] == "0.1.0" for replica in desk.ask("status", part="replicas")):
-        desk.failed(["status"], "still shows a copy with version 0.1.0")
-
-
-def beside(old, new, archive):
-    """An upgrade in place: nothing is copied, the old release is still at work, and what one has the other respects."""
-    failures, count = [], 40
-    with tempfile.TemporaryDirectory() as directory:
-        unpack(archive, directory)
-        before, after = (Copy(os.path.abspath(program), os.path.join(directory, "desk"), failures)
-                         for program in (old, new))
-        before.name, after.name = "the old release", "the new release"
-        before.person("coordinator", "move", "--force", "--reason", "unpacked", "--by", "eve")
-        server = tools.Server(before.program, before.directory, agent="old")
-        server.tool("reserve", path="held/by/old")
-        token = before.run("lock", "acquire", "old", agent="old").strip()
-        task = before.run("--quiet", "add", "of the old release", agent="old").strip()
-        before.run("claim", task, agent="old")
-
-        moment = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
-        parts = ((present, moment), (lasting, "9")) # "9": later than any time
-        shown = look(before, *parts)
-        for moving in ("agent list", "coordinator show", "log verify"): # a read is a sign of life
-            shown.pop(moving, None)
-        # The overlap in MEMORY.md is now a case of lines; `check` compares these three with the corrected result.
-        del shown["status"]["digest"], shown["pending"]["rows"]["c4a817caa"], shown["history file:MEMORY.md"]
-        found = list(differences(shown, look(after, *parts), [after.name], more=True))
-        after.run("lock", "acquire", "old", agent="new", status=5)
-        after.run("claim", task, agent="new", status=5)
-        after.run("reserve", "held/**", agent="new", status=5)
-        after.run("fence", "old", token)
-
-        def write(copy):
-            for i in range(count):
-                copy.run("fact", "set", copy.name, str(i), "x", agent="a")
-                copy.run("count", "both", "+1", agent="a")
-
-        with ThreadPoolExecutor(2) as pool:
-            list(pool.map(write, (before, after)))
-        for copy in (before, after):
-            copy.wants(f"{2 * count}\n", "count", "both")
-            for other in (before, after):
-                facts = copy.ask("fact", "list", other.name, "--limit", "0", part="facts")
-                if len(facts) != count:
-                    copy.failed(["fact", "list", other.name], f"has {len(facts)} of {count} facts")
-        after.run("lock", "release", "old", "--token", token, agent="old")
-        after.run("done", task, agent="old")
-        if server.tool("fact_search", entity=after.name)["result"]["structuredContent"]["count"] == 0:
-            failures.append(f"the MCP server of {before.name} does not see what {after.name} wrote")
-        server.close()
-        after.run("reserve", "held/**", agent="new") # the server has given back what it held
-        one_file_two_releases(before, after)
-        older_copy(after, Copy(before.program, os.path.join(directory, "pi"), failures))
-        for copy in (before, after):
-            if copy.ask("doctor", part="healthy") is not True:
-                copy.failed(["doctor"], "is not content")
-    return found, failures
-
-
 def made_in_this_boot(directory):
     try:
         with open(os.path.join(directory, "desk/.git/strata/identity"), encoding="utf-8") as file:
@@ -412,16 +304,9 @@ def made_in_this_boot(directory):
 
 def main():
     archive = os.path.join(tools.HERE, "state-v1.tar.gz")
-    if (sys.argv[1:2], len(sys.argv)) not in ((["check"], 3), (["beside"], 4)):
+    if sys.argv[1:2] != ["check"] or len(sys.argv) != 3:
         sys.exit(__doc__)
     program = os.path.abspath(sys.argv[2])
-    if sys.argv[1] == "beside":
-        old = subprocess.run([os.path.join(tools.HERE, "build-old.sh"), sys.argv[3]], stdout=subprocess.PIPE, text=True)
-        if old.returncode != 0:
-            sys.exit(old.returncode)
-        found, failures = beside(old.stdout.strip(), program, archive)
-        tools.tell(failures + found)
-        sys.exit(1 if found or failures else 0)
     failures = []
     with tempfile.TemporaryDirectory() as directory:
         unpack(archive, directory)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# v4-backup.bats - a backup of version 0.4.0, and the flags and fields of `backup` and `restore`.
+# v4-backup.bats - a backup of 0.4.0, and the options and fields of `backup` and `restore`.
 
 load ../support/helpers
 
@@ -20,4 +20,16 @@ load ../support/helpers
     json '.data.backup.name == "desk"'
     person 0 restore again --replace --decide --by ann
     strata lock acquire door --agent ann
+}
+
+@test "restore names the project, and takes --other-project" {
+    program_alone
+    in_workspace
+    strata fact set db password hunter2hunter2
+    strata backup ../own
+    try 0 restore ../own --dry-run --json
+    json '.data.backup | (.project | endswith("/work")) and .other_project == false'
+    try 0 restore "$BATS_TEST_DIRNAME/backup-v4.tar.gz" --dry-run --json
+    json '.data.backup | has("project") and .project == null and .other_project'
+    try 0 restore "$BATS_TEST_DIRNAME/backup-v4.tar.gz" --replace --other-project --offline
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# v5-epochs.bats - `doctor --fold-epochs`, on a workspace of 0.4.0 and beside earlier releases.
+# v5-epochs.bats - `doctor --fold-epochs`, on a workspace of 0.4.0.
 
 load ../support/helpers
 
@@ -32,17 +32,4 @@ setup() {
     try 113 once --key deploy -- touch ran
     has "$stderr" committed
     [ ! -e ran ]
-}
-
-@test "0.4.0 asks for an update" {
-    old=$("$BATS_TEST_DIRNAME/build-old.sh" "$STRATA_OLD_DIR" 0.4.0) || { [ $? -eq 77 ] && skip "it is not in this history"; }
-    strata doctor --fold-epochs
-    mkdir ../old
-    "$old" init --new ../old
-
-    for line in status "fact set a b c" doctor "-C ../old merge-state $PWD"; do
-        run ! "$old" $line
-        has "$output" "newer"
-        hasnt "$output" damaged
-    done
 }

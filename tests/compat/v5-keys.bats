@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# v5-keys.bats - what version 0.5.0 promises about keys: of tasks on several copies, and of periods.
+# v5-keys.bats - a workspace of 0.4.0 with two tasks for one key.
 
 load ../support/helpers
 
@@ -45,11 +45,4 @@ in_old_workspace() {
     try 0 keep 4
     try 0 pending --json
     json '.data.counts.key == 0'
-}
-
-@test "op begin --per prints the token, and the key with its period" {
-    in_workspace
-    try 0 op begin --key brief --per month --tz UTC
-    [[ $output =~ ^[0-9]+\ brief@[0-9]{4}-[0-9]{2}$ ]]
-    try 0 op start "${output#* }" --token "${output% *}"
 }

@@ -51,7 +51,6 @@ endif
 foreach folder, jobs : defect_folders
   test('defects-' + folder, files('try.py'),
     args: ['--build', meson.project_build_root(), '--jobs', jobs.to_string(), folder],
-    env: {'STRATA_OLD_DIR': old_dir},
     depends: programs, suite: folder == 'directories' ? ['defects', 'simulations'] : 'defects', timeout: 900, priority: 100)
 endforeach
 

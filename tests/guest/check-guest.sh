@@ -3,9 +3,7 @@
 #
 #   check-guest.sh BUILD     BUILD/guest gets the package, the disks and the logs
 #
-# The package is that of `make dist`, from the same build directory. Afterwards, this runs the power cuts with 0.10.0:
-#
-#   tests/guest/power_cuts.py --old build/guest/old build/guest/strata_*.deb build/old/0.10.0/strata
+# The package is that of `make dist`, from the same build directory.
 set -eu
 cd "$(dirname "$0")/../.."
 build=${1:?build directory}
@@ -15,10 +13,9 @@ scripts/deps.sh guest
 rm -rf --one-file-system "$work"
 mkdir -p "$work"
 packaging/debian.sh "$build-dist/debian" "$work"
-old_program=$(tests/compat/build-old.sh "$build/old" 0.10.0)
+old_program=$(tests/compat/build-old.sh "$build/old")
 
 status=0
-for test in service_life power_cuts; do
-    "tests/guest/$test.py" "$work/$test" "$work"/strata_*.deb "$old_program" || status=1
-done
+tests/guest/service_life.py "$work/service_life" "$work"/strata_*.deb "$old_program" || status=1
+tests/guest/power_cuts.py "$work/power_cuts" "$work"/strata_*.deb || status=1
 exit "$status"

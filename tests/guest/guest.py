@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-OLD_VERSION = "0.10.0"
+OLD_VERSION = "0.11.0"
 LIMIT_S = 600  # for a boot or a command
 PATIENCE_S = 300  # for what the services do by themselves; they may collect edits for two minutes
 POLL_S = 2  # each look takes time from the services
@@ -79,13 +79,15 @@ def package_old_release(program: Path, work: Path) -> Path:
 class Guest:
     """`work` gets the disks, the kernel's console, and commands.log with each command and its output."""
 
-    def __init__(self, work: Path, package: Path, old_program: Path) -> None:
+    def __init__(self, work: Path, package: Path, old_program: Path | None = None) -> None:
         work.mkdir(parents=True, exist_ok=True)
         self.work = work.resolve()
         self.qemu: subprocess.Popen[bytes] | None = None
         self.log = (work / "commands.log").open("w", buffering=1)
         self.began = time.monotonic()
-        self.packages = {"new": package, "old": package_old_release(old_program, work)}
+        self.packages = {"new": package}
+        if old_program:
+            self.packages["old"] = package_old_release(old_program, work)
 
     def __enter__(self) -> "Guest":
         return self

@@ -23,7 +23,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from guest import OLD_VERSION, PATIENCE_S, POLL_S, Guest, PowerIsOff, User, comes_true, two_users
+from guest import PATIENCE_S, POLL_S, Guest, PowerIsOff, User, comes_true, two_users
 
 FOLDER = "notes"
 COMMON_NOTE = "MEMORY.md"  # both users append to it; every other note has one author
@@ -181,11 +181,11 @@ class SharedFolder:
             print(f"{user.name}$ {command}\n{user.attempt(command).output}")
 
 
-def set_up(guest: Guest, release: str) -> None:
+def set_up(guest: Guest) -> None:
     """Ends with a clean shutdown, which puts the package, the keys and the units on disk before the first text is written."""
     guest.write_disks()
     guest.boot()
-    guest.install(release)
+    guest.install("new")
     guest.create_repository(FOLDER)
 
     ann, bob = two_users(guest)
@@ -215,8 +215,6 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("work", type=Path, help="a directory for the disks and the logs")
     parser.add_argument("package", type=Path, help="the Debian package of strata")
-    parser.add_argument("old_program", type=Path, help=f"the program of {OLD_VERSION}")
-    parser.add_argument("--old", action="store_true", help=f"test {OLD_VERSION}, for comparison")
     parser.add_argument("--cuts", type=int, default=20)
     parser.add_argument("--patience", type=int, default=PATIENCE_S, help="the seconds within which syncing must resume")
     parser.add_argument("--seed", type=int, default=random.randrange(10**6), help="of the edits and pauses; the timing still varies")
@@ -224,8 +222,8 @@ def main() -> int:
     print(f"seed {args.seed}", flush=True)
 
     counts, chance = Counts(), random.Random(args.seed)
-    with Guest(args.work, args.package, args.old_program) as guest:
-        set_up(guest, "old" if args.old else "new")
+    with Guest(args.work, args.package) as guest:
+        set_up(guest)
         guest.copy_disks("disk", "fresh")
         while counts.cuts < args.cuts:
             guest.copy_disks("fresh", "disk")

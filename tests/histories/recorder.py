@@ -146,9 +146,7 @@ class Client(Caller):
         return event
 
     def operation(self, it: Object, n: int) -> Event:
-        # 0.8.0 says that a failed report was not recorded, and still sends it later. So only this release reports.
-        ends = ["finish"] if self.world.program_in(self.copy.root) == self.world.strata else []
-        action, token = self.choose(it, "acquire", "start", *ends)
+        action, token = self.choose(it, "acquire", "start", "finish")
         if action != "acquire":
             verb = ["start"] if action == "start" else ["report", f"--result={n}"]
             call = self.call("op", *verb, it.name, f"--token={token}", usual=[CONFLICT])

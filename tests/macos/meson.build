@@ -5,7 +5,7 @@ bats = find_program('bats')
 env = environment({'STRATA': strata.full_path(), 'FLEET': fleet.full_path()})
 
 foreach name, path : {'newer': 'engine/store/log/newer', 'queue': 'frontends/cli/files/queue', 'tasks': 'frontends/cli/tasks/tasks',
-    'release/names': 'release/names', 'release/late_writes': 'frontends/cli/files/late_writes', 'compat/v3-release': 'compat/v3-release'}
+    'release/names': 'release/names', 'release/late_writes': 'frontends/cli/files/late_writes', 'version': 'frontends/cli/version'}
   test(name, bats, args: files(f'../@path@.bats'), env: env, depends: strata, timeout: 600)
 endforeach
 foreach name, path : {'fleet': 'fleet/fleet', 'man': 'manual/man'}

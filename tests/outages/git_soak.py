@@ -74,8 +74,7 @@ def play_round(mishaps: Mishaps, recording: Recording, files: LockedFiles) -> No
         spender = Spender(world, copy, copy.root, copy.agents[0], seeds.random())
         actors += [partial(spender.work_in, recording), Client(recording, copy, 0, seeds.random()).work]
         actors.append(partial(world.serve, copy, seeds.random()))
-        if world.program_in(copy.root) == world.strata:  # an earlier release promises nothing about files
-            actors.append(files.actor(copy, seeds.random()))
+        actors.append(files.actor(copy, seeds.random()))
 
     world.at_rest(world.decider, "budget", "set", recording.board, str(LIMIT), "EUR")
     with world.undecided, operator_present(world, recording.pause_s), world.working(actors):
@@ -99,20 +98,6 @@ def check_progress(world: GitWorld, name: str) -> None:
     world.at_rest(pi, "once", "--key", name, "--", "true")
     for copy in world.copies:
         world.at_rest(copy, "log", "verify")
-
-
-def check_version_of_box(world: GitWorld) -> None:
-    """A replica records its version. So this shows that the earlier release has really taken part."""
-    desk, box, _ = world.copies
-    expected = world.must(world.home, world.program_of_box, "--version").out.split()[1]
-    world.at_rest(box, "fact", "set", "box", "program", expected)
-    for copy in (box, desk):
-        world.at_rest(copy, "sync")
-
-    versions = {replica["name"]: replica["version"] for replica in world.ask(desk.root, "status")["replicas"]}
-    if versions[box.name] != expected:
-        world.journal.fault(f"box has not run {expected}", str(versions))
-    say(f"box has run {versions[box.name]}, and desk {versions[desk.name]}")
 
 
 def soak(world: GitWorld, seconds: int, seed: int, slowness: float, only: str | None) -> None:
@@ -148,9 +133,6 @@ def soak(world: GitWorld, seconds: int, seed: int, slowness: float, only: str | 
             world.as_operator(mishaps.random.choice(world.copies), "archive", "--older-than=1ms", "--drop", "--force")
             journal.count("archive")
 
-    if world.program_of_box != world.strata:
-        check_version_of_box(world)
-
     # On a crowded machine, all calls of one kind may fail in a brief round.
     if seconds >= SHORT_S:
         for what in WORK:
@@ -167,7 +149,6 @@ def main() -> None:
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000))
     parser.add_argument("--slowness", type=float, help="stretches pauses and leases; default: 2, with Gitea 15")
     parser.add_argument("--only", metavar="MISHAP", help="one kind, such as fork or host_move")
-    parser.add_argument("--beside", type=Path, metavar="PROGRAM", help="an earlier release, which the clone box runs")
     args = parser.parse_args()
     if args.gitea and not git_remotes.GITEA:
         say("SKIP: it needs Gitea: set STRATA_GITEA to the program, which conda-forge has")
@@ -178,7 +159,7 @@ def main() -> None:
     slowness = args.slowness or (15 if args.gitea else 2)
     bare = git_remotes.over_ssh if args.ssh else git_remotes.bare
     with Site(args.strata) as site, git_remotes.gitea() if args.gitea else bare(site.home) as remote:
-        world = GitWorld(site, remote, args.beside)
+        world = GitWorld(site, remote)
         try:
             world.guarded(partial(soak, world, args.seconds, args.seed, slowness, args.only))
         finally:

@@ -38,18 +38,14 @@ class GitWorld(World):
     undecided_statuses = (UNAVAILABLE, UNKNOWN)
     has_late_entries = True
 
-    def __init__(self, site: Site, remote: Remote, earlier_release: Path | None = None) -> None:
+    def __init__(self, site: Site, remote: Remote) -> None:
         super().__init__(site.home, Path(site.program), [Disk(site.home / name) for name in ("desk", "box", "pi")])
         self.remote = remote
-        self.program_of_box = str(earlier_release.resolve()) if earlier_release else self.strata
         self.clone_env = {**site.env, "SOAK_GIT": str(shutil.which("git"))}
         shutil.copy(Path(__file__).with_name("git_shim.sh"), site.home / "bin/git")
 
     def decides(self, copy: Copy) -> bool:
         return True
-
-    def program_in(self, cwd: Path) -> str:
-        return self.program_of_box if cwd.parent.name == "box" else self.strata
 
     def place_of(self, cwd: Path) -> tuple[dict[str, str], Door]:
         if cwd == self.home:
@@ -68,7 +64,7 @@ class GitWorld(World):
         for entry in processes_of(copy):
             with suppress(OSError):
                 is_connection = b"[mux]" in (entry / "cmdline").read_bytes()
-                if is_connection or os.readlink(entry / "exe") == self.program_in(copy.root):
+                if is_connection or os.readlink(entry / "exe") == self.strata:
                     os.kill(int(entry.name), signal.SIGKILL)
 
     def end_processes(self, copy: Copy) -> None:
@@ -86,7 +82,7 @@ class GitWorld(World):
         """An actor. It runs the clone's sync service, kills it now and then, and restarts it as systemd would.
         A service also ends if a mishap makes its first sync fail."""
         chance = random.Random(seed)
-        command = [self.program_in(copy.root), "sync", "--watch", "auto"]
+        command = [self.strata, "sync", "--watch", "auto"]
         env, _ = self.place_of(copy.root)
         while not self.stop.wait(chance.uniform(0, RESTART_S_MAX)):
             with open(copy.disk.path / "service.log", "ab") as log:

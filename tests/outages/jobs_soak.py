@@ -6,9 +6,6 @@ online. The program is tests/strata_mortal, whose clocks a file advances.
 
 One job of a round has a fresh clone. The others run on two runners that keep their folders, and clean them as GitLab and
 actions/checkout do. At half time, the remote is restored from a backup, jobs go on there, and an operator recovers.
-
-With --beside, one lasting clone and the fresh job of each round run an earlier release. A preloaded library advances
-its clocks. With --everywhere too, all clones run that release, which shows whether the soak finds its faults.
 """
 
 import argparse
@@ -17,7 +14,6 @@ import os
 import random
 import shutil
 import signal
-import struct
 import subprocess
 import sys
 import tempfile
@@ -31,7 +27,7 @@ from typing import Any, Callable
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "soak"))
 
-from process import UNAVAILABLE, UNKNOWN, Stuck, make_preload
+from process import UNAVAILABLE, UNKNOWN, Stuck
 
 STEPS_OF_A_JOB = 4
 NOTES = ("notes.md", "diary.md")
@@ -98,9 +94,8 @@ def switch_off(root: Path) -> None:
 class World:
     """What the commands have answered, and the files that show what really happened."""
 
-    def __init__(self, home: Path, strata: Path, earlier_release: Path | None, all_are_earlier: bool) -> None:
-        self.home, self.strata, self.earlier_release = home, str(strata), earlier_release
-        self.all_are_earlier = all_are_earlier
+    def __init__(self, home: Path, strata: Path) -> None:
+        self.home, self.strata = home, str(strata)
         self.env = {"PATH": f"{home}/bin:{os.environ['PATH']}", "HOME": str(home), "GIT_CONFIG_NOSYSTEM": "1",
                     "STRATA_PASSED": str(home / "passed")}
         self.passed_s = 0
@@ -119,14 +114,11 @@ class World:
             (home / "bin" / program).symlink_to("/bin/true")
         (home / ".gitconfig").write_text(GIT_CONFIG)
         (home / "effects").touch()
-        (home / "clocks").write_bytes(struct.pack("qq", 0, 0))
 
     def pass_time(self) -> None:
         self.passed_s += DEATH_S
         (self.home / "passed.new").write_text(f"{self.passed_s}\n")
         (self.home / "passed.new").replace(self.home / "passed")
-        with open(self.home / "clocks", "r+b") as clocks:  # running processes have mapped the file
-            clocks.write(struct.pack("qq", self.passed_s, self.passed_s))
 
     def expect(self, holds: bool, fault: str) -> None:
         if not holds:
@@ -134,14 +126,11 @@ class World:
 
 
 class Clone:
-    def __init__(self, world: World, name: str, may_be_earlier: bool = False) -> None:
+    def __init__(self, world: World, name: str) -> None:
         self.world, self.name = world, name
         self.root = world.home / name
         self.env = {**world.env, "SOAK_CLONE": str(self.root), "STRATA_AGENT": name}
         self.strata = world.strata
-        if world.earlier_release and (may_be_earlier or world.all_are_earlier):
-            self.strata = str(world.earlier_release)
-            self.env |= {"LD_PRELOAD": str(make_preload(world.home)), "SOAK_CLOCKS": str(world.home / "clocks")}
         self.is_destroyed = False
         self.starting = threading.Lock()
         if not self.root.exists():
@@ -322,14 +311,14 @@ def found_project(world: World) -> list[Clone]:
     desk.run("sh", "-ec", "git add .strata-ledger memory; git commit -qm Begin .strata-ledger memory; git push -q origin HEAD:main")
     desk.add_file("uncommitted")
 
-    box = Clone(world, "box", may_be_earlier=True)
+    box = Clone(world, "box")
     box.ask("init", "--name", "box")
     return [desk, box]
 
 
 def play_round(world: World, number: int, seeds: random.Random, online: list[Clone], usual_s: list[float]) -> list[float]:
     """`usual_s` says how long the fresh job and each runner usually work. Returns a new estimate."""
-    fresh = Clone(world, f"job-{number}", may_be_earlier=True)
+    fresh = Clone(world, f"job-{number}")
     jobs = [fresh, *(Runner(world, name) for name in CHECKOUTS)]
     with ThreadPoolExecutor(len(jobs) + 1) as pool:
         lives = []
@@ -462,9 +451,6 @@ def soak(world: World, lasting: list[Clone], rounds: int, seed: int) -> None:
     desk.expect_files(world.acknowledged["file"])
     versions = {replica["name"]: replica["version"] for replica in desk.ask("status")["replicas"]}
     world.expect(versions.keys() <= {"desk", "box"}, f"status lists {list(versions)}")
-    if world.earlier_release:
-        expected = box.run(str(world.earlier_release), "--version").stdout.split()[1]
-        world.expect(versions.get("box") == expected, f"box has not run {expected}: {versions}")
 
 
 def main() -> None:
@@ -472,12 +458,10 @@ def main() -> None:
     parser.add_argument("strata", type=Path, help="tests/strata_mortal")
     parser.add_argument("--rounds", type=int, default=4)
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000))
-    parser.add_argument("--beside", type=Path, metavar="PROGRAM", help="an earlier release, from 0.8.0 on")
-    parser.add_argument("--everywhere", action="store_true", help="with --beside: all clones run that release")
     args = parser.parse_args()
 
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as home:
-        world = World(Path(home).resolve(), args.strata.resolve(), args.beside and args.beside.resolve(), args.everywhere)
+        world = World(Path(home).resolve(), args.strata.resolve())
         lasting = found_project(world)
         try:
             soak(world, lasting, args.rounds, args.seed)

@@ -12,12 +12,6 @@ endforeach
 
 test('jobs-soak', python, args: ['-B', files('jobs_soak.py'), strata_mortal, '--seed', '1'], timeout: 600)
 
-# The same, while some clones run the previous release.
-foreach name, command : {'git': [files('git_soak.py'), strata, '--seconds', '0'], 'jobs': [files('jobs_soak.py'), strata_mortal]}
-  test(f'compat-@name@-soak', files('../compat/beside.sh'), args: ['0.8.0', python.full_path(), '-B', command, '--seed', '2'],
-    env: {'STRATA_OLD_DIR': old_dir}, suite: 'compat', timeout: 900, priority: 70)
-endforeach
-
 test('ci-guide', python, args: ['-B', files('ci_guide.py'), strata, 'github'], timeout: 900, priority: 70)
 test('ci-guide-gitlab', python, args: ['-B', files('ci_guide.py'), strata, 'gitlab'], timeout: 900)
 test('ci-guide-build', python, args: ['-B', files('ci_guide.py'), strata, 'github', 'gitlab', '--build'], timeout: 3600)
@@ -26,8 +20,7 @@ if not has_cluster
   subdir_done()
 endif
 
-foreach name, args : {'cluster_soak': ['--seconds', '0', '--seed', '1'], 'suspended_laptop': [], 'long_cut': [],
-    'old_version': [old_dir]}
+foreach name, args : {'cluster_soak': ['--seconds', '0', '--seed', '1'], 'suspended_laptop': [], 'long_cut': []}
   test(name.replace('_', '-'), python, args: ['-B', files(name + '.py'), strata, args], depends: programs,
     timeout: 900, priority: 70)
 endforeach

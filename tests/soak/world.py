@@ -145,10 +145,6 @@ class World:
         """The environment of the commands in a directory, and the door to their machine."""
         return self.env, process.no_door
 
-    def program_in(self, cwd: Path) -> str:
-        """What runs there if a command begins with `self.strata`."""
-        return self.strata
-
     def run(
         self,
         cwd: Path,
@@ -159,8 +155,7 @@ class World:
         stop_after_s: float | None = None,
     ) -> process.Answer:
         base, door = self.place_of(cwd)
-        program = self.program_in(cwd) if command[0] == self.strata else command[0]
-        answer = process.run([program, *command[1:]], cwd, {**base, **env}, kill_after_s, stdin, door, stop_after_s)
+        answer = process.run(list(command), cwd, {**base, **env}, kill_after_s, stdin, door, stop_after_s)
         self.trace(
             f"{cwd.relative_to(self.home)} {' '.join(command).removeprefix(self.strata)!r} "
             f"clock {env.get('SOAK_CLOCK_S', 0)}, {answer.ended - answer.began:.3f} s, "

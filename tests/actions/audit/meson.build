@@ -1,3 +1,4 @@
+command_tests += {'audit-fields': files('audit_fields.bats')}
 command_tests += {'audit-files': files('files.bats')}
 command_tests += {'audit-workspace': files('workspace.bats')}
 command_tests += {'audit-landing': files('landing.bats')}

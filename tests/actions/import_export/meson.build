@@ -1,3 +1,4 @@
+command_tests += {'import-options': files('import_options.bats')}
 command_tests += {'exchange': files('exchange.bats')}
 command_tests += {'import-trackers': files('trackers.bats')}
 command_tests += {'round-trip': files('round_trip.bats')}

@@ -1,3 +1,4 @@
+command_tests += {'report-fields': files('report_fields.bats')}
 command_tests += {'brief': files('brief.bats')}
 command_tests += {'report': files('report.bats')}
 command_tests += {'diagnosis': files('diagnosis.bats')}

@@ -9,3 +9,6 @@ endif
 
 test('remote-stage', executable('test_remote_stage', 'test_remote_stage.c', dependencies: [library_test, jansson],
     link_with: [program_archive, libstrata], link_args: '-Wl,--wrap=step_run'))
+if has_agents
+  command_tests += {'remote-request-forms': files('request_forms.bats')}
+endif

@@ -1,3 +1,4 @@
+command_tests += {'replica-state-fields': files('state_fields.bats')}
 command_tests += {'replica-states': files('states.bats')}
 command_tests += {'replica-agreement': files('test_agreement.py')}
 command_tests += {'replica-differences': files('differences.bats')}

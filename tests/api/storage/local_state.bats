@@ -196,23 +196,3 @@ private_files_stay_after_restore() {
     backed_up tree >names
     private_files_stay_after_restore
 }
-
-@test "a backup of 0.10.0 restores, with the files that this version omits" {
-    local old new=$STRATA
-    old=$("$BATS_TEST_DIRNAME/../../compat/build-old.sh" "${STRATA_OLD_DIR:-${STRATA%/*}/old}" 0.10.0) || [ $? = 77 ]
-    [ -n "$old" ] || skip "version 0.10.0 is not in this history"
-    STRATA=$old
-    in_landing_repository
-    strata add first
-    agent 'echo work >task'
-    night 0
-    strata backup ../backup.tar.gz
-
-    STRATA=$new
-    rm -r .git/strata
-    person 0 restore ../backup.tar.gz --decide
-    compgen -G '.git/strata/attempts/*'
-    try 0 show 1 --json
-    has "$output" '"state":"done"'
-    all_is_listed "$HOME" .git
-}

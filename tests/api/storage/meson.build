@@ -8,6 +8,7 @@ shared_year = executable('shared_year', 'shared_year.c', dependencies: library_t
 test('shared-year', shared_year, env: in_memory, timeout: 600)
 test('shared-year-dropping', shared_year, args: ['keep', '2', '8'], env: in_memory, timeout: 600)
 
+command_tests += {'quarantine-fields': files('quarantine_fields.bats')}
 command_tests += {'state-files': files('state_files.py'), 'guards-that-hold': files('guards_that_hold.bats'),
   'sync-and-archive-files': files('sync_and_archive_files.py')}
 command_tests += {'drop-versions': files('drop_versions.bats'), 'offline-drops': files('offline_drops.bats')}

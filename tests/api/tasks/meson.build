@@ -1,3 +1,4 @@
+command_tests += {'stranded-fields': files('stranded_fields.bats')}
 command_tests += {'guarded-tasks': files('guarded_tasks.bats')}
 command_tests += {'person-guard': files('person_guard.bats')}
 library_tests += {'lib-attempts': files('test_lib_attempts.c')}

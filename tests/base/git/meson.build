@@ -1,3 +1,4 @@
+command_tests += {'ssh-options': files('ssh_options.bats')}
 command_tests += {'git-one-answer': files('one_answer.bats')}
 command_tests += {'git-failing': files('failing_git.bats')}
 command_tests += {'git-reftable': files('reftable.bats')}

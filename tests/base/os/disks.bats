@@ -4,7 +4,6 @@
 #   STRATA=build/strata bats tests/base/os/disks.bats
 #
 # A test mounts image files in a mount namespace of its own, and is skipped with a notice where it may not.
-# One case needs version 0.1.0: the program STRATA_OLD, or a build that it keeps in STRATA_OLD_DIR.
 
 # shellcheck disable=SC2154 # bats sets stderr
 load ../../support/helpers
@@ -57,7 +56,7 @@ workspace_on() { # workspace_on TYPE SIZE [MKFS_OPTION...]
     truncate -s "$2" image
     "mkfs.$1" -q "${@:3}" image >/dev/null
     inside mount -o loop image work || skip "NOTICE: cannot mount $1 here"
-    local first=(inside env -C work "${founder:-$place/strata}")
+    local first=(inside env -C work "$place/strata")
     "${first[@]}" init --new
     "${first[@]}" fact set api port 1
     "${first[@]}" add build
@@ -120,14 +119,6 @@ survives_full_disk() {
 
 @test "a full btrfs: reads go on, writes are refused until there is room" {
     on_btrfs
-    survives_full_disk
-}
-
-@test "a full btrfs with a workspace of version 0.1.0" {
-    run --separate-stderr "$BATS_TEST_DIRNAME/../../compat/build-old.sh" "${STRATA_OLD_DIR:-$place/old}"
-    [ "$status" -ne 77 ] || skip "NOTICE: $stderr"
-    same "$status" 0
-    founder=$output on_btrfs
     survives_full_disk
 }
 

@@ -1,3 +1,5 @@
+command_tests += {'sync-unit-options': files('unit_options.bats')}
+command_tests += {'renewed-refs': files('renewed_refs.bats')}
 command_tests += {'git_records': files('git_records.bats')}
 command_tests += {'safety-sync': files('unsent.bats')}
 command_tests += {'sync': files('sync.bats')}

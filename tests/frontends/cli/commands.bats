@@ -155,13 +155,13 @@ answers() {
     answers backup backup ../backup --overwrite
     answers restore restore ../backup --dry-run
     answers uninit uninit
-    printf 'cluster %s\n' start join invite prefer status leave recover end >>answered # compat/v4-cluster.bats
-    echo 'cluster pin-keys' >>answered # compat/v5-cluster-keys.bats
-    printf 'access %s\n' grant list revoke >>answered # compat/v5-access.bats
+    printf 'cluster %s\n' start join invite prefer status leave recover end >>answered # cluster/cluster_fields.bats
+    echo 'cluster pin-keys' >>answered # cluster/key_fields.bats
+    printf 'access %s\n' grant list revoke >>answered # frontends/serve/agents/access_fields.bats
     echo keep >>answered # compat/v5-keys.bats
-    printf '%s\n' diff undo >>answered # compat/v6-undo.bats
-    echo clean >>answered # compat/v7-own-work.bats
-    echo plan >>answered # compat/v6-plan.bats
+    printf '%s\n' diff undo >>answered # runner/merge_queue/undo_fields.bats
+    echo clean >>answered # runner/scheduler/leftover_fields.bats
+    echo plan >>answered # runner/planner/plan_fields.bats
     # These run a command, speak another protocol or go on, or are for a person at a terminal.
     printf '%s\n' once work lock mcp hook merge-driver serve watch completion help "op settle" "op approve" \
         top "notify add" "notify remove" "notify test" "landing add" "landing retry" "landing waive" \

@@ -6,6 +6,8 @@ subdir('storage')
 subdir('cluster')
 subdir('operator')
 
+command_tests += {'version-fields': files('version.bats')}
+command_tests += {'known-names': files('known_names.bats')}
 command_tests += {'cli': files('cli.bats')}
 command_tests += {'trace': files('trace.bats')}
 command_tests += {'habits': files('habits.bats')}

@@ -13,3 +13,6 @@ if is_variable('strata_serve')
   test('page-conflict', files('node.sh'), args: 'page_conflict', env: cli_env, depends: programs, timeout: 300)
   test('page-files', files('node.sh'), args: 'page_files', env: cli_env, depends: programs, timeout: 600, priority: 70)
 endif
+if is_variable('strata_serve')
+  command_tests += {'serve-fields': files('serve_fields.bats')}
+endif

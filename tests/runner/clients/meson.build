@@ -7,6 +7,10 @@ test('client-causes', executable('test_causes', 'test_causes.c', include_directo
 test('client-table', executable('test_client_table', 'test_client_table.c', include_directories: test_inc,
     dependencies: [cmocka, jansson], link_with: [program_archive, libstrata]))
 
+command_tests += {'openclaw-hooks': files('openclaw_hooks.bats')}
+command_tests += {'once-tool-rules': files('once_tool_rules.bats')}
+command_tests += {'cost-totals': files('cost_totals.bats')}
+command_tests += {'session-fields': files('session_fields.bats')}
 command_tests += {'mcp-agents': files('agents.bats')}
 tests_on_disk += ['mcp-agents'] # its sandbox hides /dev/shm
 command_tests += {'listed-tools': files('listed_tools.py')}

@@ -1,3 +1,6 @@
+command_tests += {'undo-fields': files('undo_fields.bats')}
+command_tests += {'guard-fields': files('guard_fields.bats')}
+command_tests += {'land-fields': files('land_fields.bats')}
 command_tests += {'land-own-work': files('own_work.bats')}
 command_tests += {'land-whole-work': files('whole_work.bats')}
 command_tests += {'land-later-work': files('later_work.bats')}

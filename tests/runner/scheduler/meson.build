@@ -3,6 +3,10 @@ core_tests += {'run-leader': files('test_leader.c', '../../../src/runner/schedul
   '../../../src/runner/scheduler/leader_precedence.c', '../../../src/runner/scheduler/leader_reports.c', '../../../src/runner/scheduler/leader_suspect_tasks.c')}
 core_tests += {'run-verdict': files('test_verdict.c', '../../../src/runner/scheduler/attempt_verdict.c')}
 
+command_tests += {'run-limits': files('run_limits.bats')}
+command_tests += {'leftover-fields': files('leftover_fields.bats')}
+command_tests += {'run-outage-fields': files('outage_fields.bats')}
+command_tests += {'run-fields': files('run_fields.bats')}
 command_tests += {'run': files('run.bats')}
 command_tests += {'run-bypass': files('run_bypass.bats')}
 command_tests += {'run-guards': files('run_guards.bats')}

@@ -1,3 +1,4 @@
+command_tests += {'tree-reuse-rule': files('reuse_rule.bats')}
 command_tests += {'tree-setup': files('setup.bats')}
 command_tests += {'tree-branches': files('branches.bats')}
 command_tests += {'tree-only-own': files('only_own.bats')}

@@ -67,7 +67,7 @@ foreach engine, setup : other_engines
 
   foreach name, command : repeated
     test(f'@engine@-@name@', files('on_engine.py'), args: [engine, command],
-      env: {'STRATA': program.full_path(), 'STRATA_MORTAL': program.full_path(), 'STRATA_OLD_DIR': old_dir},
+      env: {'STRATA': program.full_path(), 'STRATA_MORTAL': program.full_path()},
       depends: program, suite: 'on-' + engine, timeout: 900, priority: 40)
   endforeach
 endforeach

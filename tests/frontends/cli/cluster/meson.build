@@ -16,3 +16,5 @@ test('cluster-keys', files('test_keys.py'), args: strata, env: cluster_env, depe
 # The first run builds version 0.4.0.
 test('cluster-update', files('test_update.py'), args: strata, env: cluster_env, depends: programs,
   timeout: 1500, priority: 90)
+command_tests += {'cluster-fields': files('cluster_fields.bats')}
+command_tests += {'cluster-key-fields': files('key_fields.bats')}

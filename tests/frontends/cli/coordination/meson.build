@@ -1,3 +1,7 @@
+command_tests += {'own-leases': files('own_leases.bats')}
+command_tests += {'budget-fields': files('budget_fields.bats')}
+command_tests += {'operation-fields': files('operation_fields.bats')}
+command_tests += {'reservation-paths': files('reservation_paths.bats')}
 command_tests += {'budgets-spend': files('spend.bats')}
 command_tests += {'coordinator': files('coordinator.bats')}
 command_tests += {'evidence': files('evidence.bats')}

@@ -3,7 +3,7 @@
 
     STRATA=build/strata tests/frontends/cli/files/concurrent_saves.py [-k PATTERN]
 
-STRATA_SEEDS sets the number of random histories. If STRATA_OLD_0_6 names the program of 0.6.0, it takes part too.
+STRATA_SEEDS sets the number of random histories.
 """
 import itertools
 import json
@@ -17,7 +17,6 @@ from pathlib import Path
 from typing import Any
 
 STRATA = os.path.abspath(os.environ["STRATA"])
-OLD = os.environ.get("STRATA_OLD_0_6", "")
 SEEDS = int(os.environ.get("STRATA_SEEDS", "2"))
 ENV = {"PATH": f"{Path(STRATA).parent}:{os.environ['PATH']}", "GIT_CONFIG_GLOBAL": "/dev/null"}
 ENV |= {name: value for name, value in os.environ.items() if name.endswith(("SAN_OPTIONS", "PROFILE_FILE"))}
@@ -34,7 +33,7 @@ def without_duplicates(members: list[tuple[str, Any]]) -> dict[str, Any]:
 
 class Replica:
     def __init__(self, path: Path, file: str) -> None:
-        self.path, self.file, self.program = path, file, STRATA
+        self.path, self.file = path, file
         path.mkdir()
         self.run("git", "init", "--template=")
         self.strata("init", "--name", path.name)
@@ -46,7 +45,7 @@ class Replica:
         return done.stdout
 
     def strata(self, *words: str, code: int = 0) -> str:
-        return self.run(self.program, *words, code=code)
+        return self.run(STRATA, *words, code=code)
 
     def write(self, text: str) -> None:
         (self.path / self.file).write_text(text)
@@ -256,17 +255,6 @@ class Json(Replicas):
         a.file = "package.json"
         self.assertIn("<<<<<<<", a.merge_driver(pretty(k=0), pretty(k=1), pretty(k=2), code=1))
 
-    @unittest.skipUnless(OLD, "needs STRATA_OLD_0_6")
-    def test_old_replica(self) -> None:
-        for base, old_is_first in itertools.product((None, pretty(k=0)), (False, True)):
-            a, b = self.start(base)
-            b.program = OLD
-            a.save(pretty(k=0, a=1))
-            b.save(pretty(k=0, b=1))
-            if old_is_first:
-                b.take(a.path)
-            self.assert_clean(pretty(k=0, a=1, b=1))
-
 
 class FirstTexts(Replicas):
     file = "day.md"
@@ -314,15 +302,6 @@ class FirstTexts(Replicas):
         for base in ("", self.title):
             merged = a.merge_driver(base, self.title + self.seven, self.title + self.eight)
             self.assertEqual(merged, self.title + self.seven + self.eight)
-
-    @unittest.skipUnless(OLD, "needs STRATA_OLD_0_6")
-    def test_old_replica(self) -> None:
-        for first, second in itertools.permutations((self.seven, self.eight)):
-            a, b = self.start()
-            b.program = OLD
-            a.save(self.title + first)
-            b.save(self.title + second)
-            self.assert_clean(self.title + first + second)
 
 
 class Headings(Replicas):

@@ -4,7 +4,6 @@
     STRATA=build/strata tests/frontends/cli/files/merge_properties.py [--seed N] [--rounds N] [--only PATTERN]
 
 STRATA_SEEDS sets the number of seeds. A fault names its rule, seed and file, and `--seed N --only FILE` repeats it.
-With `--beside PROGRAM`, one replica runs that older program. Then only the rules for lines and convergence apply.
 
 merge_edits.py plans the edits, and knows what they mean. No rule here uses Strata's own reading of a text.
 """
@@ -46,15 +45,15 @@ def require(holds: object, rule: str, evidence: object = "") -> None:
 
 
 class Replica:
-    def __init__(self, path: Path, program: str) -> None:
-        self.path, self.program = path, program
+    def __init__(self, path: Path) -> None:
+        self.path = path
         (path / "notes").mkdir(parents=True)
         subprocess.run(["git", "init", "-q", "--template="], cwd=path, env=ENV, check=True, stderr=subprocess.DEVNULL)
         self.strata("init", "--name", path.name)
 
     def strata(self, *words: str) -> str:
         env = {**ENV, "HOME": str(self.path.parent), "STRATA_AGENT": self.path.name}
-        done = subprocess.run([self.program, *words], cwd=self.path, env=env, capture_output=True, text=True, check=False)
+        done = subprocess.run([STRATA, *words], cwd=self.path, env=env, capture_output=True, text=True, check=False)
         assert done.returncode == 0, (words, done.returncode, done.stderr)
         return done.stdout
 
@@ -204,17 +203,6 @@ def check_settled(file: File) -> None:
         require(Counter(root.paths()) in meant, "an answer gives what one side meant")
 
 
-def check_lines(file: File) -> None:
-    """What holds beside an older program, which has other rules."""
-    names = file.plan.dispute.names if file.plan.dispute else set()
-    meant = set(VALUE.findall(" ".join(path[-1] for path in paths(settled_for(file.plan, ""), names, False))))
-    found = Counter(VALUE.findall(file.text))
-    lost = meant - found.keys() - set(VALUE.findall(" ".join(file.offered())))
-    require(not lost, "nothing is lost", lost)
-    doubled = [value for value in meant if found[value] > 1]
-    require(file.items or not doubled, "nothing is doubled", doubled)
-
-
 # --- the history
 
 
@@ -226,9 +214,7 @@ class Workspace:
         self.counts: Counter[str] = Counter()
         self.files: list[File] = []
 
-        programs = [STRATA, STRATA, options.beside or STRATA]
-        self.rng.shuffle(programs)
-        self.replicas = {side: Replica(top / side, program) for side, program in zip(SIDES, programs)}
+        self.replicas = {side: Replica(top / side) for side in SIDES}
         self.first = self.replicas["a"]
         self.first.strata("fact", "set", "workspace", "is", "here")
         self.start = self.first.frozen()
@@ -247,8 +233,6 @@ class Workspace:
                 step(file)
             except Fault as fault:
                 self.files.remove(file)
-                if self.options.beside and fault.args[0] == VALID:
-                    continue  # the older program's own merge
                 self.faults.append(fault.args[0])
                 dispute = [file.plan.dispute.kind] if file.plan.dispute else []
                 print(f"FAILED: {fault.args[0]}: --seed {self.seed} --only {file.name} {dispute + file.plan.kinds}")
@@ -325,7 +309,7 @@ class Workspace:
             records = self.first.strata("log", "--limit", "12")
             sys.exit(f"FAILED: replicas stop writing repairs: --seed {self.seed}\n{records}")
 
-        items = {side: replica.items() for side, replica in self.replicas.items() if replica.program == STRATA}
+        items = {side: replica.items() for side, replica in self.replicas.items()}
 
         def look(file: File) -> None:
             texts = {replica.text(file.name) for replica in self.replicas.values()}
@@ -412,12 +396,6 @@ class Workspace:
 
         self.each(self.files, plan)
         self.make_edits(are_concurrent)
-        if self.options.beside:
-            self.converge()
-            self.each(self.files, check_lines)
-            self.files = [file for file in self.files if is_as_meant(file)]
-            return
-
         self.converge_and_compare()
         disputed = [file for file in self.files if file.plan.dispute]
         ignored = [f for f in disputed if f.plan.dispute and f.plan.dispute.can_go_on and f.rng.random() < 0.6]
@@ -433,20 +411,11 @@ class Workspace:
             self.play_round(are_concurrent=number % 3 != 1)
 
 
-def is_as_meant(file: File) -> bool:
-    try:
-        check_merge(file)
-    except Fault:
-        return False
-    return not file.items
-
-
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--seed", type=int, default=0, help="the first one")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--only", default="*", metavar="PATTERN", help="of the files' names")
-    parser.add_argument("--beside", metavar="PROGRAM", type=lambda path: os.path.abspath(path))
     options = parser.parse_args()
 
     faults: Counter[str] = Counter()

@@ -1,3 +1,8 @@
+command_tests += {'whole-directory-fields': files('whole_fields.bats')}
+command_tests += {'file-fields': files('file_fields.bats')}
+command_tests += {'hold-fields': files('hold_fields.bats')}
+tests_in_memory += ['hold-fields']
+command_tests += {'view-fields': files('view_fields.bats')}
 command_tests += {'accidents': files('accidents.bats')}
 command_tests += {'adopt': files('adopt.bats')}
 command_tests += {'directory': files('directory.bats')}

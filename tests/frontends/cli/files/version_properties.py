@@ -33,7 +33,7 @@ ENV |= {name: value for name, value in os.environ.items() if name.endswith(("SAN
 STEP_COUNT = 36
 LEAVING_STEP, JOINING_STEP, MONTHS_STEP = 10, 18, 26
 TWO_MONTHS_S = 61 * 24 * 3600
-ROUNDS_MAX = 10  # beside an older release, a repair can cause another
+ROUNDS_MAX = 10
 TOKEN = re.compile(r"w\d+w")
 
 NOTE, BOARD, TODAY, STATUS, STATE = "note.md", "board.md", "today.md", "status.md", "state.json"
@@ -50,7 +50,6 @@ RECURRING_TEXTS = {JOBS: "jobs\n", PICTURE: "\0a"}
 ERRANDS = "errands.md"  # with --recurring
 RULES = ("lost", "doubled", "revived", "parent", "invalid", "saved", "blame", "archive", "receiving", "files", "conflicts", "writing", "doctor",
          "merged")
-RULES_BESIDE = ("lost", "doubled", "files", "writing")
 
 
 class Fault(Exception):
@@ -95,8 +94,8 @@ def parents_in(text):
 class Replica:
     requests_of_drops = set()  # of all replicas
 
-    def __init__(self, path, program, drops, remote):
-        self.path, self.name, self.program = path, path.name, program
+    def __init__(self, path, drops, remote):
+        self.path, self.name, self.program = path, path.name, STRATA
         self.saves = set()  # made or received
         path.mkdir()
         if remote:
@@ -251,8 +250,8 @@ EDITS = {
 
 
 class Play:
-    def __init__(self, seed, top, old_program, rules, drops, has_remote, has_errands):
-        self.seed, self.top, self.old_program, self.rules = seed, top, old_program, rules
+    def __init__(self, seed, top, rules, drops, has_remote, has_errands):
+        self.seed, self.top, self.rules = seed, top, rules
         self.dice = random.Random(seed)
         self.files = self.dice.sample(list(EDITS), 2)  # few, so that their saves often cross
         self.drops = drops
@@ -290,9 +289,7 @@ class Play:
         if self.remote and file != BOARD:
             self.require("merged", not independent & offered, f"a conflict has {independent & offered} {where}")
 
-        # To 0.7.0, each move is a new line.
-        moves = Counter(token for save in saves for token in save.moved if self.old_program)
-        doubled = {token for token in added - self.disputed if text.count(token) > max(1, moves[token])}
+        doubled = {token for token in added - self.disputed if text.count(token) > 1}
         self.require("doubled", not doubled, f"{doubled} {where}")
 
         # An edit that a deletion has not seen brings the whole file back.
@@ -405,7 +402,7 @@ class Play:
         self.check_files(replica)
 
     def archive(self, replica, age):
-        if self.old_program or "archive" not in self.rules:
+        if "archive" not in self.rules:
             return
 
         def shown():
@@ -435,14 +432,13 @@ class Play:
             after = replica.past_text(*question)
             self.require("archive", after in (text, "dropped"), f"{question} on {replica.name} was {text}, and is {after}")
 
-    def join(self, name, program):
-        replica = Replica(self.top / name, program, self.drops, self.remote)
+    def join(self, name):
+        replica = Replica(self.top / name, self.drops, self.remote)
         self.receive(replica, self.dice.choice(self.replicas))
         self.replicas.append(replica)
 
     def pass_two_months(self, present):
-        """An older release has no program with a movable clock."""
-        if not MORTAL or self.old_program:
+        if not MORTAL:
             return
         self.steps.append("two months pass")
         self.passed_s = TWO_MONTHS_S
@@ -457,7 +453,7 @@ class Play:
     def begin(self):
         if self.remote:
             subprocess.run(["git", "init", "-q", "--bare", "--template=", self.remote], env=ENV, check=True)
-        first = Replica(self.top / "ra", STRATA, self.drops, self.remote)
+        first = Replica(self.top / "ra", self.drops, self.remote)
         self.replicas.append(first)
         for file, text in (FIRST_TEXTS | (RECURRING_TEXTS if self.drops else {})).items():
             (first.path / file).write_text(text)
@@ -465,8 +461,8 @@ class Play:
         if ERRANDS in self.files:
             (first.path / ERRANDS).write_text("# Errands\n")
         first.run("status")
-        self.join("rb", self.old_program or STRATA)
-        self.join("rc", STRATA)
+        self.join("rb")
+        self.join("rc")
         self.exchange_all()
 
     def exchange_all(self):
@@ -482,7 +478,7 @@ class Play:
             if step == LEAVING_STEP and self.seed % 2 == 1:
                 away = self.dice.choice(self.replicas)
             if step == JOINING_STEP:
-                self.join("rd", STRATA)
+                self.join("rd")
             present = [replica for replica in self.replicas if replica is not away]
             if step == MONTHS_STEP and away:
                 self.pass_two_months(present)
@@ -513,8 +509,6 @@ class Play:
         for rule, read in (("files", Replica.files), ("conflicts", Replica.conflicts)):
             shown = [read(replica) for replica in self.replicas]
             self.require(rule, all(one == shown[0] for one in shown), "the replicas differ:\n" + "\n".join(map(str, shown)))
-        if self.old_program:
-            return
         for replica in self.replicas:
             self.require("files", not any(map(replica.text, replica.incomplete_files())), f"{replica.name} still lacks a save")
             self.check_files(replica, is_settled=True)
@@ -526,8 +520,6 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--seeds", type=int, default=8, help="how many to play")
     parser.add_argument("--first", type=int, default=0, metavar="SEED")
-    parser.add_argument("--beside", type=os.path.abspath, metavar="OLD_PROGRAM",
-                        help=f"one replica runs it, nobody archives, and the only rules are: {', '.join(RULES_BESIDE)}")
     parser.add_argument("--without", nargs="+", default=[], choices=RULES, metavar="RULE",
                         help="look past the faults of these rules; without `archive`, nobody archives")
     parser.add_argument("--drops", action="store_true", help="archives drop versions")
@@ -535,12 +527,12 @@ def main():
     parser.add_argument("--remote", action="store_true", help="sync through a Git remote, instead of `merge-state`")
     parser.add_argument("--keep", type=Path, metavar="DIR", help="copy the replicas of each failed seed there")
     args = parser.parse_args()
-    rules = set(RULES_BESIDE if args.beside else RULES) - set(args.without)
+    rules = set(RULES) - set(args.without)
 
     failed = []
     for seed in range(args.first, args.first + args.seeds):
         with tempfile.TemporaryDirectory() as top:
-            play = Play(seed, Path(top), args.beside, rules, args.drops, args.remote, args.recurring)
+            play = Play(seed, Path(top), rules, args.drops, args.remote, args.recurring)
             try:
                 play.run()
             except Fault as fault:

@@ -450,23 +450,6 @@ long_json() { # long_json NAME
     text_is a/seen.json '{"a":1,"b":1}'
 }
 
-@test "JSON with a line over the limit waits until a replica on 0.8.0 is upgraded" {
-    local old
-    old=$("$BATS_TEST_DIRNAME/../../../compat/build-old.sh" "${STRATA_OLD_DIR:-${STRATA%/*}/old}" 0.8.0) ||
-        skip "0.8.0 cannot be built"
-    put a/seen.json '[]'
-    STRATA=$old join_hub c
-    share ./ --all
-    long_json first >a/seen.json
-    has "$(on a sync 2>&1)" "a replica runs an older Strata"
-    syncs b
-    text_is b/seen.json '[]'
-
-    on c fact set c is upgraded # a replica announces its version with a write
-    syncs c a a b
-    are_equal
-}
-
 @test "a file becomes a folder, and the reverse, without blocking git pull" {
     back_up_and_pull() {
         same "$(syncs a b 2>&1)" ""

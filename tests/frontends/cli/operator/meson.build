@@ -1,3 +1,6 @@
+command_tests += {'monitoring': files('monitoring.bats')}
+command_tests += {'people': files('people.bats')}
+command_tests += {'operator-fields': files('operator_fields.bats')}
 command_tests += {'operator-habits': files('habits.py')}
 command_tests += {'operator-readme': files('readme.py')}
 command_tests += {'operator-timeline': files('timeline.bats')}

@@ -1,3 +1,6 @@
+command_tests += {'review-fields': files('review_fields.bats')}
+command_tests += {'pause-fields': files('pause_fields.bats')}
+command_tests += {'task-plan-fields': files('task_fields.bats')}
 command_tests += {'outcome': files('outcome.bats')}
 command_tests += {'pauses': files('pauses.bats')}
 command_tests += {'plans-code': files('code.bats')}

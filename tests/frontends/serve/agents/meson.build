@@ -4,3 +4,6 @@ if has_agents
     test(name, files(file), env: actions_env, depends: [programs, print_table], timeout: 600)
   endforeach
 endif
+if has_agents
+  command_tests += {'access-fields': files('access_fields.bats')}
+endif

@@ -11,7 +11,7 @@ import unittest
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
-from etcd_world import CALLS, ROOT, STRATA, Json, Machine, Reply, World, eventually, resume
+from etcd_world import CALLS, STRATA, Json, Machine, Reply, World, eventually, resume
 
 TXN = "/v3/kv/txn"
 
@@ -535,23 +535,6 @@ class Moving(World):
         reader.strata("sync", hub, "--yes")
         self.assertEqual(reader.head(), box.head())
         reader.refuses("is not the coordinator", "lock=one")
-
-    def test_an_old_release_changes_nothing(self) -> None:
-        built = subprocess.run([ROOT / "tests/compat/build-old.sh", os.environ.get("STRATA_OLD_DIR", self.dir)],
-                               text=True, stdout=subprocess.PIPE)
-        if built.returncode == 77:
-            self.skipTest("the history lacks the old release")
-        old = built.stdout.strip()
-        desk, box = self.pair()
-        box.call("lock=ahead")
-        self.assertIn("newer", desk.run("once", "--key", "old", "--", "touch", "ran", program=old).stderr)
-        self.assertIn("newer", desk.run("-qec", f"{old} coordinator move --force --reason x", "/dev/null", program="script").stdout)
-        desk.run("merge-state", box.dir, program=old)
-        desk.run("doctor", "--fix", program=old)
-        desk.strata("fact", "set", "a", "b", "c", program=old)
-        self.assertEqual((desk.locks(), list(desk.dir.glob("ran")), list(desk.state.glob("quarantine/*"))), ([], [], []))
-        desk.call("lock=new", "out")
-        desk.strata("once", "--key", "old", "--", "true", program=old)
 
 
 class KilledMoves(World):

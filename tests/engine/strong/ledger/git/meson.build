@@ -1,3 +1,4 @@
+command_tests += {'git-ledger-archived-keys': files('archived_keys.bats')}
 command_tests += {
   'git-ledger-order': files('order.bats'),
   'git-ledger-moves': files('moves.bats'),
