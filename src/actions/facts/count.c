@@ -1,4 +1,4 @@
-/* count.c - the action `count`. It does not wait for the disk. */
+/* count.c - the action `count`. */
 #include "actions/dispatch/action.h"
 
 #include <ctype.h>
@@ -69,7 +69,7 @@ static int change_counter(struct action_call *call)
         return code;
 
     strata_written written = {0};
-    code = strata_write(call->s, &op, 1, STRATA_ANSWER | STRATA_NO_FLUSH, NULL, &written);
+    code = strata_write(call->s, &op, 1, STRATA_ANSWER | action_write_flags(call), NULL, &written);
     if (code != STRATA_OK)
         return code;
     return answer_total(call, written.total, written.id);
@@ -109,8 +109,7 @@ const struct action count_actions[] = {
         .text = count_text,
         .summary = "read or change a counter",
         .details = "Prints only the counter's value. The counts of all agents and replicas add "
-                   "up, and a merge loses none. A power cut may lose the last seconds. Without "
-                   "NAME, it lists all counters.",
+                   "up, and a merge loses none. Without NAME, it lists all counters.",
         .examples = {{"strata count builds +1", "count one more"},
                      {"strata count builds", "how many"},
                      {"strata count", "all counters"}},

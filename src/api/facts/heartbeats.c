@@ -20,7 +20,7 @@ static int record_status(strata *s, const char *status)
     if (!same) {
         struct st_op op = {.kind = ST_OP_BEAT, .value = st_str_of(status)};
         struct st_record r = st_lib_record(s, &op, 1);
-        code = st_lib_append(s, &r, NULL, NULL, STRATA_NO_FLUSH);
+        code = st_lib_append(s, &r, NULL, NULL, 0);
     }
     if (code == STRATA_OK)
         strcpy(s->last_status, status);

@@ -29,43 +29,29 @@ static enum st_code commit_of(strata *s, const char *entity, strata_commit *out,
 
 /* --- recording -------------------------------------------------------------------------------- */
 
-struct recording {
-    const char *entity;
-    bool needed; /* other tasks wait for this one */
-};
-
-static int check_not_over(strata *s, void *arg)
+static int check_not_over(strata *s, void *entity)
 {
-    struct recording *r = arg;
-    char dependent[ST_NUMBERED_SIZE + 1] = "";
     struct st_task t;
-    int code = st_task_code(s, st_task_summary(s, r->entity, &t));
+    int code = st_task_code(s, st_task_summary(s, entity, &t));
     if (code != STRATA_OK)
         return code;
-    r->needed = t.parent.n > 0 ||
-                st_task_list_next(s, st_task_key_dependents, r->entity, dependent) == ST_OK;
 
     struct st_item landing = {0};
     if (t.state == ST_TASK_HELD)
-        code = st_task_code(s, st_task_beside_state(s, r->entity, "landing", &landing));
+        code = st_task_code(s, st_task_beside_state(s, entity, "landing", &landing));
 
     bool over = st_task_finished(t.state) || st_task_in_review(&t) || landing.value.n > 0;
     return over ? STRATA_EXISTS : code;
 }
 
-/* The ledger's end survives a power cut, so the commit has to if another task needs it. A later
- * dependency flushes it too. */
-static int record_head(strata *s, const char *entity, const struct st_git_tree *t, bool needed)
+static int record_head(strata *s, const char *entity, const struct st_git_tree *t)
 {
     char text[sizeof t->head + sizeof t->branch];
-    struct recording x = {.entity = entity};
     snprintf(text, sizeof text, "%s%s%s", t->head, t->branch[0] != '\0' ? " " : "", t->branch);
     struct st_op op =
         st_task_op(text[0] != '\0' ? ST_OP_SET : ST_OP_UNSET, entity, "commit", st_str_of(text));
     struct st_record r = st_lib_record(s, &op, 1);
-    int code = st_lib_append(s, &r, check_not_over, &x, STRATA_NO_FLUSH);
-    if (code == STRATA_OK && (needed || x.needed))
-        code = strata_flush(s);
+    int code = st_lib_append(s, &r, check_not_over, (void *)entity, 0);
     return code == STRATA_EXISTS ? STRATA_OK : code;
 }
 
@@ -101,7 +87,7 @@ int st_task_record_done(strata *s, const struct st_task_now *now, const char *re
     int code = resolve_revision(s, &t, in_git, revision);
     if (code != STRATA_OK)
         return code;
-    return record_head(s, now->entity, &t, now->rules.review == STRATA_YES);
+    return record_head(s, now->entity, &t);
 }
 
 int st_task_record_left(strata *s, const char *entity, const char *dir)
@@ -126,7 +112,7 @@ int st_task_record_left(strata *s, const char *entity, const char *dir)
         st_lib_notice(s, "this worktree's commit was not recorded: %.200s", t.fault.message);
         return STRATA_OK;
     }
-    return record_head(s, entity, &t, true);
+    return record_head(s, entity, &t);
 }
 
 /* --- what a task builds on -------------------------------------------------------------------- */

@@ -137,7 +137,7 @@ int st_task_leave(strata *s, const char *entity, const char *agent, bool here, c
 
     struct st_op op = st_task_op(ST_OP_SET, entity, "left", st_buf_str(&text));
     struct st_record r = st_lib_record(s, &op, 1);
-    return st_lib_append(s, &r, NULL, NULL, STRATA_NO_FLUSH | ST_APPEND_ONCE);
+    return st_lib_append(s, &r, NULL, NULL, ST_APPEND_ONCE);
 }
 
 enum st_code st_task_left(strata *s, const char *entity, strata_task_details *d)

@@ -38,7 +38,7 @@ const char cli_description[] =
     "only checked work reaches your main branch. When a command has answered, your write is "
     "kept: it is the current value, or in `strata history` under what replaced it, or in `strata "
     "pending` because another replica wrote the same attribute at the same time. Strata keeps "
-    "only an agent's last heartbeat, and `count` may lose its last seconds in a power cut.";
+    "only an agent's last heartbeat.";
 
 const struct action_example cli_introduction[] = {
     {"strata init --agents", "on one machine: a workspace, and your clients"},
