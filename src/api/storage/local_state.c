@@ -36,6 +36,7 @@ static const struct st_local_row in_state[] = {
      "Without `taken-*` and `published`, a sync reads commits again."},
     {"sync-watch clock-differs disk-full", ST_OMIT, ST_NO_TEXT,
      "The running service's version and last outcome; since when the clock or the disk has had trouble."},
+    {"sync-unit", ST_OMIT, ST_NO_TEXT, "Where this directory was when it got its service, so that a move is noticed."},
     {"cluster/", ST_OMIT, ST_NO_TEXT,
      "The ledger's Git remote, or this machine's cluster ID, sockets and status. "
      "With `keys.json`, an older machine list cannot readmit a machine."},

@@ -471,8 +471,11 @@ static int sync_now(struct syncing *y)
     int status = sync_with_all_saves(y);
     const char *const named[] = {y->unit_remote, NULL};
     const char *const *synced = y->unit_remote != NULL ? named : (const char *const *)y->remotes;
+    struct sync_unit_settings settings = {.remote = y->unit_remote,
+                                          .interval = cli_value(c, &opt_watch),
+                                          .wait = cli_value(c, &opt_wait)};
     if (status == 0 && cli_given(c, &opt_sync_unit))
-        status = sync_unit_add(c, y->unit_remote, synced, &report);
+        status = sync_unit_add(c, settings, synced, &report);
     else if (cli_given(c, &opt_sync_unit))
         cli_note(c, "no service unit was written; fix that, and run this command again");
 

@@ -61,15 +61,27 @@ static void check_without_lock(struct cli *c, service_warn *warn, void *arg)
                  unit_command(c)));
     else if (unit_has_process(c) && !running_service_report(c).is_running)
         warn(arg, "not_syncing",
-             cli_format(c,
-                        "nothing syncs in the background: the service still runs on an earlier "
-                        "state of this "
-                        "folder, or is very old; renew it with `%s`",
-                        unit_command(c)));
+             cli_format(
+                 c,
+                 "nothing syncs in the background: the service runs, but is not known to serve "
+                 "the present state of this folder; renew it with `%s`",
+                 unit_command(c)));
 }
 
 void service_check(struct cli *c, bool is_expected, service_warn *warn, void *arg)
 {
+    /* Such a service may hold its lock for a while yet. */
+    const char *old_folder = sync_unit_before_move(c).dir;
+    if (old_folder != NULL) {
+        warn(arg, "not_syncing",
+             cli_format(
+                 c,
+                 "nothing syncs in the background: this folder has moved, and its service is still "
+                 "set up for %s. Repair it with `strata %s`",
+                 old_folder, is_expected ? "share" : "sync --unit"));
+        return;
+    }
+
     struct service_report service = running_service_report(c);
     if (!service.is_running && (is_expected || has_unit(c)))
         check_without_lock(c, warn, arg);

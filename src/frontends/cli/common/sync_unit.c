@@ -3,6 +3,9 @@
  *
  * The unit has no --yes, so it sends only to an address that an operator has agreed to. --watch retries
  * while a remote is out of reach, so the unit does not wait for the network.
+ *
+ * A unit is named after the path of its state directory. So the state notes that path in PLACE_FILE, by which a
+ * folder that was moved finds the unit that it has left behind.
  */
 #include "frontends/cli/common/sync_unit.h"
 
@@ -10,12 +13,15 @@
 #include "api/internal/replica_states.h"
 #include "api/internal/sync_service.h"
 #include "base/git/git.h"
+#include "base/os/file_replace.h"
 #include "base/os/process.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/running_service.h"
 
 #include <stdlib.h>
+
+#define PLACE_FILE "sync-unit"
 
 struct watch_line {
     char program[ST_PATH_SIZE], tree[STRATA_PATH_SIZE];
@@ -73,6 +79,55 @@ struct sync_unit_settings sync_unit_read(struct cli *c, const char *path)
             settings.state_dir = value;
     }
     return settings;
+}
+
+/* --- a folder that has moved ------------------------------------------------------------------ */
+
+/* Without a note, it is the present one. */
+static const char *noted_place(struct cli *c)
+{
+    char place[ST_PATH_SIZE];
+    const char *state_dir = strata_state_dir(c->s);
+    bool is_noted = st_file_head(st_path_in(state_dir, PLACE_FILE).text, place, sizeof place) > 0;
+    return is_noted ? cli_format(c, "%s", place) : state_dir;
+}
+
+/* After a failure, only `doctor` finds the unit of a moved folder. */
+static void note_place(struct cli *c)
+{
+    const char *state_dir = strata_state_dir(c->s);
+    struct st_pathname note = st_path_in(state_dir, PLACE_FILE);
+    struct st_fault ignored;
+    if (!st_exists(note.text) || strcmp(noted_place(c), state_dir) != 0)
+        (void)st_file_put_shared(st_env_posix(), note.text, st_str_of(state_dir), true, &ignored);
+}
+
+/* A copy of the folder has the note too, but then the original is still in its place. A service writes no file
+ * through a symbolic link, so one from the old place to the new one does not help it. */
+struct sync_unit_settings sync_unit_before_move(struct cli *c)
+{
+    struct sync_unit_settings none = {0};
+    struct sync_unit_settings unit =
+        sync_unit_read(c, service_unit_path(UNIT_SYNC, noted_place(c)).text);
+    if (unit.dir == NULL || unit.state_dir == NULL)
+        return none;
+
+    char real[ST_PATH_SIZE];
+    bool has_folder = st_real_path(unit.dir, real) && strcmp(real, unit.dir) == 0;
+    bool has_state = st_exists(service_unit_needed_file(unit.state_dir).text);
+    return has_folder && has_state ? none : unit;
+}
+
+/* Returns whether there was one. */
+static bool remove_unit_before_move(struct cli *c)
+{
+    const char *place = sync_unit_before_move(c).state_dir;
+    if (place == NULL)
+        return false;
+
+    (void)service_unit_stop(UNIT_SYNC, place);
+    service_unit_remove(UNIT_SYNC, place);
+    return true;
 }
 
 /* --- the trial -------------------------------------------------------------------------------- */
@@ -207,8 +262,12 @@ static void announce(struct cli *c, bool has_unit)
 /* Another user of this replica has no such file. So only its removal takes the announcement back. */
 void sync_unit_announce(struct cli *c)
 {
-    if (st_exists(service_unit_path(UNIT_SYNC, strata_state_dir(c->s)).text))
-        announce(c, true);
+    if (!st_exists(service_unit_path(UNIT_SYNC, strata_state_dir(c->s)).text))
+        return;
+
+    announce(c, true);
+    if (sync_unit_before_move(c).dir == NULL)
+        note_place(c);
 }
 
 /* A running service would keep its old command and program, so it stops first. The settings have had their trial. */
@@ -220,10 +279,12 @@ static enum st_code replace_unit(struct cli *c, struct sync_unit_settings settin
         settings.interval = SYNC_WATCH_AUTO;
     (void)make_watch_line(c, settings, line);
     (void)service_unit_stop(UNIT_SYNC, state_dir);
+    (void)remove_unit_before_move(c);
+    note_place(c);
     return service_unit_add(UNIT_SYNC, state_dir, line->argv, fault);
 }
 
-int sync_unit_add(struct cli *c, const char *remote, const char *const *synced,
+int sync_unit_add(struct cli *c, struct sync_unit_settings settings, const char *const *synced,
                   struct sync_unit_report *report)
 {
     const char *state_dir = strata_state_dir(c->s);
@@ -232,8 +293,6 @@ int sync_unit_add(struct cli *c, const char *remote, const char *const *synced,
         return cli_error(c, STRATA_INVALID, "set HOME", "a service unit needs a home directory");
 
     struct st_fault fault;
-    struct sync_unit_settings settings = {
-        .remote = remote, .interval = cli_value(c, &opt_watch), .wait = cli_value(c, &opt_wait)};
     if (try_unit(c, settings, synced, &fault) != ST_OK)
         return cli_error(c, fault.code, fault.hint, "%s", fault.message);
 
@@ -283,11 +342,13 @@ int sync_unit_remove(struct cli *c, bool *removed)
 {
     const char *state_dir = strata_state_dir(c->s);
     struct st_pathname path = service_unit_path(UNIT_SYNC, state_dir);
-    *removed = st_exists(path.text);
+    bool had_moved_unit = remove_unit_before_move(c);
+    bool has_unit = st_exists(path.text);
+    *removed = has_unit || had_moved_unit;
     if (!*removed)
         return 0;
 
-    if (!service_unit_stop(UNIT_SYNC, state_dir))
+    if (has_unit && !service_unit_stop(UNIT_SYNC, state_dir))
         cli_warn(c, "cannot stop %s; if `strata sync --watch` still runs, stop it", path.text);
     service_unit_remove(UNIT_SYNC, state_dir);
     if (st_exists(path.text))

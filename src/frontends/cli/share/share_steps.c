@@ -558,7 +558,7 @@ static int add_git_records(struct share *sh)
 
 static bool has_service(struct share *sh)
 {
-    if (sh->s == NULL)
+    if (sh->s == NULL || sync_unit_before_move(sh->c).dir != NULL)
         return false;
 
     bool has_watcher = running_service_report(sh->c).is_running;
@@ -574,7 +574,10 @@ static const char *describe_service(struct share *sh)
 static int add_service(struct share *sh)
 {
     const char *const synced[] = {sh->remote.name, NULL};
-    return sync_unit_add(sh->c, NULL, synced, &sh->unit);
+    struct sync_unit_settings settings = sync_unit_before_move(sh->c);
+    if (cli_given(sh->c, &opt_wait))
+        settings.wait = cli_value(sh->c, &opt_wait);
+    return sync_unit_add(sh->c, settings, synced, &sh->unit);
 }
 
 void share_renew_service(struct share *sh)
