@@ -156,7 +156,8 @@ static void give_pair(struct action_call *call, const json_t *pair)
             return;
         }
     }
-    action_refuse(call, STRATA_USAGE, "the server may run an older Strata",
+    action_refuse(call, STRATA_USAGE,
+                  "the server runs Strata " STRATA_VERSION "; compare that with `strata --version`",
                   "the server's `%s` does not accept `%s`", call->action->name,
                   say_shown(name).text);
 }

@@ -88,7 +88,7 @@ static bool read_old_record(strata *s, struct run_record *run)
     (void)st_file_head(st_path_in(strata_state_dir(s), OLD_FILE).text, text, sizeof text);
 
     *run = (struct run_record){
-        .ending = {.cause = "unknown", .text = "of a cause that an older Strata did not record"}};
+        .ending = {.cause = "unknown", .text = "of a cause that was not recorded"}};
     struct st_str rest = st_str_of(text);
     bool is_whole = st_take_digits(&rest, STRATA_NUMBER_MAX, &run->began_ms) &&
                     st_take_text(&rest, " ") &&

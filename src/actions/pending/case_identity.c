@@ -3,7 +3,7 @@
  *
  * The ID has the time of the first of these records. But each replica may copy an outcome from a shared
  * ledger before it has seen the others' copies. So the ID of an outcome has its position in the ledger.
- * Versions up to 0.9.0 take the time of the last record, so the times of all records are aliases.
+ * Another replica may have only some of the records, so the times of all records are aliases.
  *
  * A lapse of the last attempt has the position of the change before it. The failure that follows is the same event.
  */

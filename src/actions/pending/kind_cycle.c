@@ -28,20 +28,14 @@ static int note_waiting(void *ids, const strata_task *t)
     return json_array_append_new(ids, json_string(t->id)) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
 }
 
-struct cycle_times {
-    uint64_t linked_ms, last_write_ms;
-};
-
 /* A comment or a new priority makes no new cycle. */
 static int note_time(void *arg, const strata_event *e)
 {
-    struct cycle_times *times = arg;
+    uint64_t *linked_ms = arg;
     bool is_creation = e->first && strcmp(e->attribute, "title") == 0;
     bool is_link = e->kind == STRATA_ADD && strcmp(e->attribute, "depends") == 0;
-    if ((is_creation || is_link) && e->time_ms > times->linked_ms)
-        times->linked_ms = e->time_ms;
-    if (times->last_write_ms == 0)
-        times->last_write_ms = e->time_ms;
+    if ((is_creation || is_link) && e->time_ms > *linked_ms)
+        *linked_ms = e->time_ms;
     return 0;
 }
 
@@ -76,15 +70,12 @@ static int judge(struct cycle_search *x, const char *id)
         (void)json_object_set(x->judged, json_string_value(json_array_get(steps, i)), cycle);
 
     char entity[STRATA_TASK_SIZE + 1];
-    struct cycle_times times = {0};
+    uint64_t linked_ms = 0;
     (void)snprintf(entity, sizeof entity, "#%s", id);
-    (void)strata_history(x->all->s, entity, NULL, 0, note_time, &times);
-    code = case_add(x->all, CASE_CYCLE, NULL, id, times.linked_ms,
+    (void)strata_history(x->all->s, entity, NULL, 0, note_time, &linked_ms);
+    return case_add(x->all, CASE_CYCLE, NULL, id, linked_ms,
                     out_json_line("tasks wait for each other: %s", json_string_value(cycle)),
                     json_pack("{s:O}", "cycle", cycle));
-    if (code == STRATA_OK)
-        case_alias(case_last(x->all), id, times.last_write_ms); /* as 0.9.0 has it */
-    return code;
 }
 
 /* Puts the task back on the stack, as [ID], to be left after all that it waits for. */

@@ -86,7 +86,7 @@ int reach_task_limit_attempts(strata *s, const char *id, uint64_t attempts);
 
 int reach_task_not_now(strata *s, const char *id, uint64_t token, const char *why);
 int reach_task_set_aside(strata *s, const char *id, uint64_t token, const char **why);
-/* Only for a server; see actions/tasks/partial_work.h. STRATA_USAGE: it is older than 0.8.0. */
+/* Only for a server; see actions/tasks/partial_work.h. */
 int reach_task_tell_partial(const char *id, uint64_t token, uint64_t elapsed_ms,
                             struct st_str message);
 int reach_task_finish(strata *s, const strata_task_end *end);

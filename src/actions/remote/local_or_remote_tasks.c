@@ -81,22 +81,6 @@ static json_t *read_task(void)
     return json_object_get(step_result(), "task");
 }
 
-/* A server of version 0.5.0 names no stage. Its flags still tell work that was handed in from a hold. */
-static enum strata_stage read_stage(void)
-{
-    const char *sent = out_json_get(step_result(), "stage");
-    if (sent[0] != '\0')
-        return st_stage_named(st_str_of(sent));
-
-    const json_t *task = read_task();
-    enum strata_stage named = st_stage_named(st_str_of(out_json_get(task, "state")));
-    if (named == STRATA_STAGE_REVIEW && !json_is_true(json_object_get(task, "in_review")))
-        return STRATA_STAGE_HELD;
-    if (named == STRATA_STAGE_LANDING && !json_is_true(json_object_get(task, "landing")))
-        return STRATA_STAGE_HELD;
-    return named;
-}
-
 /* Puts the stage where strata_task_stage() looks for it. */
 static int attach_stage(strata_task *t)
 {
@@ -104,8 +88,9 @@ static int attach_stage(strata_task *t)
     if (values == NULL)
         return STRATA_NO_MEMORY;
 
+    struct st_str sent = st_str_of(out_json_get(step_result(), "stage"));
     values[0] = ST_STAGE_VALUE;
-    values[1] = strata_stage_word(read_stage());
+    values[1] = strata_stage_word(st_stage_named(sent));
     values[2] = NULL;
     t->depends = values;
     return STRATA_OK;

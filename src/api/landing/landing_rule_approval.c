@@ -113,8 +113,7 @@ int st_rules_approved_text(strata *s, const char **text)
 static bool has_local_text(const strata *s, enum st_landing_part part)
 {
     struct st_pathname path;
-    return st_landing_local_path(s, part, "", &path) &&
-           (st_exists(path.text) || st_exists(st_landing_hidden_path(&path).text));
+    return st_landing_local_path(s, part, "", &path) && st_exists(path.text);
 }
 
 /* A machine lands nothing while it lacks a part that the log names. So the log gets only the parts that
@@ -198,7 +197,7 @@ int st_rules_approve(strata *s, const char *text, const strata_landing_change *r
     int code = store(s, path.text, rules, &before, &bytes);
     if (code == STRATA_OK)
         code = st_landing_text_note(s, path.text, st_buf_text(&bytes));
-    return code == STRATA_OK ? st_landing_targets_place(s) : code;
+    return code;
 }
 
 /* --- for one run ------------------------------------------------------------------------------ */

@@ -180,9 +180,6 @@ static int keep_locally(strata *s, enum st_landing_part part, const char *scope,
         return code;
 
     if (!has_text) {
-        if (part == ST_LAND_TARGET)
-            (void)st_file_remove(st_landing_hidden_path(&path).text);
-
         /* Who cannot write there must not lift the rule in the log either. */
         if (st_file_remove(path.text) || errno == ENOENT || errno == ENOTDIR)
             return STRATA_OK;
@@ -351,8 +348,6 @@ int strata_landing_rule_set(strata *s, const strata_landing_change *change)
             code = keep_locally(s, part, scope, stored[part].on_machine);
     if (code == STRATA_OK && r.op_count > 0)
         code = st_lib_append(s, &r, NULL, NULL, ST_APPEND_UNGUARDED);
-    if (code == STRATA_OK)
-        code = st_landing_targets_place(s);
     if (code == STRATA_OK && scope[0] == '\0')
         code = st_landing_offers_update(s, &given, false);
 

@@ -126,11 +126,11 @@ struct sibling_search {
     char *text; /* of the newest file; NULL: there is none */
 };
 
-static void take_if_newer(struct sibling_search *x, const char *path, const char *known_as)
+static void take_if_newer(struct sibling_search *x, const char *path)
 {
     char *text = st_file_read(path, ST_VALUE_SIZE_MAX, NULL);
     int64_t changed_ns = text != NULL ? st_file_mtime_ns(path) : 0;
-    if (changed_ns <= x->newest_ns || st_landing_text_is_outdated(x->s, known_as, text)) {
+    if (changed_ns <= x->newest_ns || st_landing_text_is_outdated(x->s, path, text)) {
         free(text);
         return;
     }
@@ -148,8 +148,7 @@ static int look_in_sibling(void *arg, const char *directory)
         return 0;
 
     struct st_pathname path = st_path_in(x->above.text, "%s/%s", directory, x->name);
-    take_if_newer(x, path.text, path.text);
-    take_if_newer(x, st_landing_hidden_path(&path).text, path.text);
+    take_if_newer(x, path.text);
     return 0;
 }
 

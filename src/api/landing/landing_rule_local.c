@@ -42,9 +42,6 @@ static const char *local_text(strata *s, const struct st_landing_rule *rule,
         return "";
 
     char *text = st_file_read(path.text, ST_VALUE_SIZE_MAX, NULL);
-    if (text == NULL && part == ST_LAND_TARGET)
-        text = st_file_read(st_landing_hidden_path(&path).text, ST_VALUE_SIZE_MAX, NULL);
-
     bool is_usable = text != NULL && !st_landing_text_is_outdated(s, path.text, text);
     const char *kept = st_arena_text(&s->arena, st_str_of(is_usable ? text : ""));
     free(text);

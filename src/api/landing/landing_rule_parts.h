@@ -86,11 +86,4 @@ int st_landing_text_note(strata *s, const char *path, const char *text);
 /* Whether a person has since replaced this text, which is now in the file again. */
 bool st_landing_text_is_outdated(const strata *s, const char *path, const char *text);
 
-/* --- landing_rule_hiding.c -------------------------------------------------------------------- */
-
-/* Where the file of a target is while it is hidden from older programs. */
-struct st_pathname st_landing_hidden_path(const struct st_pathname *path);
-/* After a change of the rules: hides the targets, or shows them again. */
-int st_landing_targets_place(strata *s);
-
 #endif

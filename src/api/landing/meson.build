@@ -14,7 +14,6 @@ library_sources += files(
   'landing_rule_approval.c',
   'landing_rule_change.c',
   'landing_rule_earlier.c',
-  'landing_rule_hiding.c',
   'landing_rule_list.c',
   'landing_rule_local.c',
   'landing_rule_texts.c',

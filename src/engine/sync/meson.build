@@ -18,7 +18,6 @@ library_sources += files(
   'refs.c',
   'retire.c',
   'push_splitting.c',
-  'old_release_refs.c',
   'service_heartbeats.c',
   'stale_locks.c',
   'stored_logins.c',

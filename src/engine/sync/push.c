@@ -107,10 +107,6 @@ static enum st_code push_once(struct st_sync *y)
 {
     char spec[160];
     snprintf(spec, sizeof spec, "%s:%s", y->own_ref, y->own_ref);
-    enum st_code code = y->generation > 0 ? st_signposts_push(y) : ST_OK;
-    if (code != ST_OK)
-        return code;
-
     bool is_there = y->commit[0] == '\0' || strcmp(y->commit, y->remote_own) == 0;
     st_sync_commit_joint(y);
     if (y->joint.turn != NULL)

@@ -136,7 +136,7 @@ static enum st_code send_step(struct sending *g, bool *again)
         return code;
     if (strcmp(y->commit, y->remote_own) == 0) {
         ST_TRACE("sync: nothing to send: the remote has %s", y->own_ref);
-        return st_sync_push(y); /* the signposts may be missing */
+        return st_sync_push(y); /* the ledger may have a push of its own */
     }
 
     code = st_catalog_read(&y->git, y->commit, &c);

@@ -67,10 +67,8 @@ static enum st_code add_ref(struct st_sync *y, const char *id, const char *ref, 
         snprintf(y->git_ledger.signal, sizeof y->git_ledger.signal, "%s", id);
     if (!ref_parse(ref, prefix, &r))
         return add_if_heartbeat(y, st_str_of(ref), prefix);
-    if (r.replica >= ST_SIGNPOST_FIRST) {
-        y->signposts |= 1u << (r.replica - ST_SIGNPOST_FIRST);
+    if (r.replica >= ST_SIGNPOST_FIRST)
         return ST_OK;
-    }
     if (y->ref_count == ST_SYNC_REFS_MAX)
         return st_fail(&y->fault, ST_LIMIT, "%s has more than %d refs of replicas", y->remote,
                        ST_SYNC_REFS_MAX);

@@ -5,6 +5,7 @@
 #include "engine/sync/sync_internal.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <sys/param.h>
 
 /* Thousands of years, and yet no sum of such times overflows. */
@@ -69,6 +70,44 @@ static enum st_code delete_listed(struct st_sync *y, uint64_t replica)
     return code == ST_OK ? ST_OK : ST_LIMIT;
 }
 
+#define FIXED_DATE "2020-01-01T00:00:00Z"
+
+/* `git mktree` ignores core.fsync, so we format the tree's one entry ourselves. */
+static enum st_code make_tree(struct st_sync *y, const char *blob, char id[ST_OBJECT_ID_SIZE])
+{
+    char entry[ST_OBJECT_ID_SIZE] = "100644 strata";
+    size_t size = strlen(entry) + 1;
+    for (const char *digits = blob; *digits != '\0'; digits += 2) {
+        const char byte[] = {digits[0], digits[1], '\0'};
+        entry[size++] = (char)strtoul(byte, NULL, 16);
+    }
+
+    struct st_git_call call = {.args = ST_GIT_ARGS("hash-object", "-w", "-t", "tree", "--stdin"),
+                               .input = {entry, size}};
+    return st_git_make(&y->git, call, id);
+}
+
+/* The commit to which each heartbeat of this replica points. It has one empty file, and never changes. */
+static enum st_code make_commit(struct st_sync *y, char id[ST_OBJECT_ID_SIZE])
+{
+    struct st_git_email address = st_git_fallback_email(y->log->identity.replica);
+    const char *const author[] = {"GIT_AUTHOR_NAME=strata",
+                                  "GIT_COMMITTER_NAME=strata",
+                                  "GIT_AUTHOR_DATE=" FIXED_DATE,
+                                  "GIT_COMMITTER_DATE=" FIXED_DATE,
+                                  address.variable,
+                                  NULL};
+    char tree[ST_OBJECT_ID_SIZE];
+    const char *const commit[] = {"commit-tree", tree, "-m", "strata: heartbeat", NULL};
+    struct st_git_call blob = {.args = ST_GIT_ARGS("hash-object", "-w", "--no-filters", "--stdin"),
+                               .input = ST_STR("")};
+    enum st_code code = st_git_make(&y->git, blob, id);
+    if (code == ST_OK)
+        code = make_tree(y, id, tree);
+    struct st_git_call call = {.args = commit, .environment = author};
+    return code == ST_OK ? st_git_make(&y->git, call, id) : code;
+}
+
 enum st_code st_service_heartbeat_push(struct st_sync *y, struct st_service_heartbeat beat)
 {
     struct st_service_heartbeat newest;
@@ -76,7 +115,7 @@ enum st_code st_service_heartbeat_push(struct st_sync *y, struct st_service_hear
     beat.time_ms = MAX(beat.time_ms, newest.time_ms + 1);
 
     char commit[ST_OBJECT_ID_SIZE];
-    enum st_code code = st_sync_constant_commit(y, "", "strata: heartbeat", commit);
+    enum st_code code = make_commit(y, commit);
     if (code == ST_OK && !has_room)
         code = delete_listed(y, beat.replica);
     if (code == ST_OK)

@@ -112,7 +112,6 @@ struct st_sync {
     size_t ref_count, ref_cap;
     struct st_service_heartbeat *heartbeats;
     size_t heartbeat_count, heartbeat_cap;
-    unsigned signposts;  /* a bit for each that the remote has, see old_release_refs.c */
     bool leftovers;      /* the clone has references that later generations have replaced */
     uint64_t generation; /* of our own reference */
     struct st_git_fetched git_ledger; /* that the remote orders; the caller sets `known` */

@@ -174,12 +174,7 @@ bool st_sync_is_held_back(struct st_sync *y);
 
 /* Pushes one reference: "FROM:TO", or ":TO" to delete it. */
 enum st_code st_sync_push_spec(struct st_sync *y, const char *spec);
-/* A commit without parents, which has only a manifest. The same arguments give the same commit. */
-enum st_code st_sync_constant_commit(struct st_sync *y, const char *manifest, const char *message,
-                                     char id[ST_OBJECT_ID_SIZE]);
-/* No replica has these ids. See old_release_refs.c. */
-#define ST_SIGNPOSTS      2
-#define ST_SIGNPOST_FIRST (UINT64_MAX - (ST_SIGNPOSTS - 1))
-enum st_code st_signposts_push(struct st_sync *y);
+/* No replica has this ID or the next. A remote may still have refs with them, which hold no records. */
+#define ST_SIGNPOST_FIRST (UINT64_MAX - 1)
 
 #endif

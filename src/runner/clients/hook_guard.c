@@ -2,7 +2,7 @@
  * hook_guard.c - the shell command with which a client calls a hook.
  *
  * A client's settings outlive the program, and serve all of a user's projects. If `strata` is
- * missing, older or crashes, a bare `strata hook ...` ends with a status that clients obey: Gemini
+ * missing or crashes, a bare `strata hook ...` ends with a status that clients obey: Gemini
  * starts another turn without end, and Copilot denies every tool. So each call stands in a guard,
  * which lets only Strata's own refusal through. Codex runs it in the person's shell, so the guard
  * has to mean the same in sh, bash, zsh and fish.
@@ -40,28 +40,10 @@ static json_t *guarded(const char *bare, const json_t *entry)
         return json_sprintf("command -v strata >/dev/null || exit 0; %s%s || exit 0", timeout,
                             bare);
 
-    /* An older program also exits with 2 for an unknown option. So the text has to tell. */
+    /* A usage error also exits with 2. So the text has to tell. */
     return json_sprintf("/bin/sh -c '{ said=$(%s%s 2>&1 >&3); } 3>&1; case $?$said in 2*Strata:*) "
                         "printf %%s \"$said\" >&2; exit 2; esac'",
                         timeout, bare);
-}
-
-/* An older program adds its entries beside the guarded ones, and a hook must not run twice. */
-static void remove_repeated_calls(json_t *array)
-{
-    json_auto_t *seen = json_object();
-    size_t i = 0;
-    while (i < json_array_size(array)) {
-        char *text = json_dumps(json_array_get(array, i), JSON_SORT_KEYS | JSON_ENCODE_ANY);
-        bool is_call = text != NULL && strstr(text, BARE_START) != NULL;
-        if (is_call && json_object_get(seen, text) != NULL) {
-            (void)json_array_remove(array, i);
-        } else {
-            (void)json_object_set(seen, text, json_true());
-            i++;
-        }
-        free(text);
-    }
 }
 
 bool hook_guard_add(json_t *settings)
@@ -69,8 +51,6 @@ bool hook_guard_add(json_t *settings)
     bool changed = false;
     for (size_t i = 0; i < json_array_size(settings); i++)
         changed |= hook_guard_add(json_array_get(settings, i));
-    if (changed)
-        remove_repeated_calls(settings);
 
     const char *key;
     json_t *value;

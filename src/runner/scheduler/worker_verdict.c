@@ -364,20 +364,9 @@ static bool record_rest(struct concluding *c)
     return c->code == STRATA_OK;
 }
 
-static void warn_of_dependents(const struct concluding *c)
-{
-    host_warn(c->w->h, "task %s is only partly finished, but its dependents may start: %s",
-              c->w->attempt.task.id, c->error.message);
-}
-
 static void hand_in(struct concluding *c)
 {
-    bool is_recorded = record_rest(c);
-    bool has_old_server = !is_recorded && c->w->h->s == NULL && c->code == STRATA_USAGE;
-    if (has_old_server)
-        warn_of_dependents(c);
-
-    if (is_recorded || has_old_server)
+    if (record_rest(c))
         finish(c, "done", result_of(c->w), c->w->attempt.tree.is_locked);
     else
         c->answer = (struct verdict_event){.kind = VERDICT_FINISHED, .answer = answer_to(c->code)};
@@ -388,7 +377,8 @@ static void keep_last_words(struct concluding *c)
 {
     struct worker *w = c->w;
     if (!record_rest(c))
-        warn_of_dependents(c);
+        host_warn(c->w->h, "task %s is only partly finished, but its dependents may start: %s",
+                  c->w->attempt.task.id, c->error.message);
     work_last_words_keep(w, result_of(w));
 }
 

@@ -36,15 +36,10 @@ static void add(strata_task_new task)
     ok(ann, strata_task_add(ann, &task, STRATA_NO_FLUSH, id, NULL));
 }
 
-static bool is_old_server;
-
 int wrap_step_run(struct remote_request *step) __asm__("__wrap_step_run");
 int wrap_step_run(struct remote_request *step)
 {
-    int code = step_run_at(ann, "ann", step);
-    if (is_old_server)
-        json_object_del(step_result(), "stage");
-    return code;
+    return step_run_at(ann, "ann", step);
 }
 
 static enum strata_stage remote_stage(const char *id)
@@ -57,7 +52,6 @@ static enum strata_stage remote_stage(const char *id)
 static void test_a_worker_tells_a_hold_from_the_stage_of_that_word(void **state)
 {
     (void)state;
-    is_old_server = false;
     add((strata_task_new){0});
     assert_int_equal(remote_stage("1"), STRATA_STAGE_READY);
 
@@ -67,28 +61,11 @@ static void test_a_worker_tells_a_hold_from_the_stage_of_that_word(void **state)
     assert_int_equal(remote_stage("1"), STRATA_STAGE_DONE);
 }
 
-static void test_an_old_server_still_tells_what_is_handed_in(void **state)
-{
-    (void)state;
-    is_old_server = true;
-    add((strata_task_new){.rules.review = STRATA_YES});
-    assert_int_equal(remote_stage("1"), STRATA_STAGE_READY);
-
-    set_state("1", "landing");
-    assert_int_equal(remote_stage("1"), STRATA_STAGE_HELD);
-    set_state("1", "review");
-    assert_int_equal(remote_stage("1"), STRATA_STAGE_HELD);
-    set_state("1", "done");
-    assert_int_equal(remote_stage("1"), STRATA_STAGE_REVIEW);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_a_worker_tells_a_hold_from_the_stage_of_that_word,
                                         setup, teardown),
-        cmocka_unit_test_setup_teardown(test_an_old_server_still_tells_what_is_handed_in, setup,
-                                        teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

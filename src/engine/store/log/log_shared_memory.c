@@ -33,7 +33,6 @@ void st_page_set_tail(struct st_page *page, const struct st_tail *tail)
     uint32_t changes = st_atomic_load(&page->tail_changes);
     memcpy(&page->tail[(changes + 1) % 2], tail, sizeof *tail);
     st_atomic_store(&page->tail_changes, changes + 1);
-    st_atomic_add(&page->changes, 1u);
 }
 
 bool st_page_can_store(const struct st_log *log)

@@ -8,7 +8,6 @@
 
 #include <inttypes.h>
 
-#define LOCK_FILE "sync-watch.lock"
 #define NOTE_FILE "sync-watch"
 /* The note has one error message, and three short lines. */
 #define NOTE_SIZE_MAX 4096
@@ -45,7 +44,7 @@ static void write_note(struct running_service *service, enum service_health heal
     service->note = note;
 }
 
-/* Whoever finds a lock taken reads the note, so that comes first. */
+/* Whoever finds the lock taken reads the note, so that comes first. */
 void running_service_begin(struct running_service *service, struct cli *c)
 {
     *service = (struct running_service){.c = c, .note = st_buf_new()};
@@ -55,14 +54,12 @@ void running_service_begin(struct running_service *service, struct cli *c)
         service->program[0] = '\0';
 
     write_note(service, SERVICE_STARTING, "");
-    service->locks[0] = st_file_lock_shared(state_file(c, NOTE_FILE).text);
-    service->locks[1] = st_file_lock_shared(state_file(c, LOCK_FILE).text);
+    service->lock = st_file_lock_shared(state_file(c, NOTE_FILE).text);
 }
 
 void running_service_end(struct running_service *service)
 {
-    st_fd_close(&service->locks[1]);
-    st_fd_close(&service->locks[0]);
+    st_fd_close(&service->lock);
     st_buf_release(&service->note);
 }
 
@@ -76,10 +73,8 @@ void running_service_note_round(struct running_service *service, const char *err
 
 struct service_report running_service_report(struct cli *c)
 {
-    if (!st_file_is_locked(state_file(c, LOCK_FILE).text))
-        return (struct service_report){0};
     if (!st_file_is_locked(state_file(c, NOTE_FILE).text))
-        return (struct service_report){.is_running = true, .is_older = true};
+        return (struct service_report){0};
 
     char text[NOTE_SIZE_MAX], program[ST_PATH_SIZE];
     (void)st_file_head(state_file(c, NOTE_FILE).text, text, sizeof text);

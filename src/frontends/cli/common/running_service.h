@@ -1,11 +1,8 @@
 /*
  * running_service.h - what a running `strata sync --watch` tells other commands, and how it follows an upgrade.
  *
- * It holds shared locks on two files of the state directory. Releases before 0.11.0 lock only the first.
- *
- *   sync-watch.lock   empty
- *   sync-watch        four lines: its version; a checksum of the stamp of its program's file; a number of
- *                     enum service_health; the error of its last round. Whatever follows them is left over.
+ * It holds a shared lock on <state>/sync-watch. That file has four lines: its version; a checksum of the stamp of
+ * its program's file; a number of enum service_health; the error of its last round. Whatever follows is left over.
  */
 #ifndef ST_CLI_RUNNING_SERVICE_H
 #define ST_CLI_RUNNING_SERVICE_H
@@ -19,7 +16,7 @@ enum service_health { SERVICE_STARTING, SERVICE_SYNCS, SERVICE_FAILS };
 
 struct running_service {
     struct cli *c;
-    int locks[2];
+    int lock;
     char program[ST_PATH_SIZE]; /* empty: unknown */
     uint64_t program_mark;      /* of the file that this process runs */
     uint64_t broken_mark;       /* of a later one that does not start */

@@ -74,11 +74,10 @@ void service_check(struct cli *c, bool is_expected, service_warn *warn, void *ar
     const char *old_folder = sync_unit_before_move(c).dir;
     if (old_folder != NULL) {
         warn(arg, "not_syncing",
-             cli_format(
-                 c,
-                 "nothing syncs in the background: this folder has moved, and its service is still "
-                 "set up for %s. Repair it with `strata %s`",
-                 old_folder, is_expected ? "share" : "sync --unit"));
+             cli_format(c,
+                        "nothing syncs in the background: the service is set up for %s, which has "
+                        "moved or is gone. Repair it with `strata %s`",
+                        old_folder, is_expected ? "share" : "sync --unit"));
         return;
     }
 

@@ -457,8 +457,7 @@ static int run(struct once *o, uint64_t token, int executor, uint64_t left_ms)
 static int answer_pruned(struct once *o, const struct once_advice *advice)
 {
     static const char *const outcomes[] = {
-        [ST_PRUNED_UNKNOWN] =
-            "an older Strata did not keep its exit code, so --pruned-ok does not apply",
+        [ST_PRUNED_UNKNOWN] = "its exit code was not kept, so --pruned-ok does not apply",
         [ST_PRUNED_SUCCESS] = "it had succeeded, so with --pruned-ok this exits with 0",
         [ST_PRUNED_FAILURE] = "it had failed, so --pruned-ok does not apply",
         [ST_PRUNED_MISMATCH] = "it had different arguments, so --pruned-ok does not apply",

@@ -177,7 +177,7 @@ static bool read_call(struct posted_call *posted)
     if (posted->action == NULL)
         return agents_refuse(
             &posted->answer, MHD_HTTP_NOT_FOUND, STRATA_USAGE,
-            "docs/reference/access.md lists the routes; the server may run an older Strata",
+            "docs/reference/access.md lists the routes; the server runs Strata " STRATA_VERSION,
             "the server has no action %s", say_shown(r->path).text);
     if ((posted->action->offered & TO_HTTP) == 0)
         return agents_refuse(&posted->answer, MHD_HTTP_FORBIDDEN, STRATA_DENIED,

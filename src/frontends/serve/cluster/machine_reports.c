@@ -145,7 +145,7 @@ bool reports_hears(struct cluster_service *v, const char *name)
     return report != NULL;
 }
 
-/* Version 0.4.0 reports no address. */
+/* Without a report, only the roster has an address. */
 const json_t *reports_place(const json_t *entry, const json_t *report)
 {
     return roster_has_joined(report) ? report : entry;
