@@ -25,6 +25,7 @@ library_sources += files(
   'line_repair.c',
   'line_sources.c',
   'merge_state.c',
+  'old_local_state.c',
   'once_tool_look.c',
   'open.c',
   'pending.c',

@@ -1,5 +1,4 @@
 /* open.c - opening and closing a workspace. */
-#include "api/internal/merge_queue.h"
 #include "api/workspace.h"
 
 #include "api/arrived_work.h"
@@ -7,8 +6,10 @@
 #include "api/coordination/ledger_access.h"
 #include "api/files/commands/uncommitted.h"
 #include "api/files/versions/file_merge.h"
+#include "api/internal/merge_queue.h"
 #include "api/landing/landing_state.h"
 #include "api/landing/task_git_advice.h"
+#include "api/old_local_state.h"
 #include "api/recurring/recurring.h"
 #include "api/tasks/operator_guard.h"
 #include "base/git/git_ssh.h"
@@ -190,6 +191,8 @@ int strata_open(const char *dir, const strata_options *options, strata **out, st
     s->marks_fd = s->slot_fd = s->lander_fd = -1;
     st_read_scratch_init(&s->read, st_alloc_libc());
     enum st_code code = open_state(s, dir, options, &fault);
+    if (code == ST_OK && !s->log.read_only)
+        code = st_old_local_state_migrate(s->log.dir, s->log.began_epoch, &fault);
     if (code != ST_OK) {
         strata_close(s);
         return st_lib_error_of(error, &fault);

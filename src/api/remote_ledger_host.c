@@ -370,7 +370,7 @@ bool st_ledger_leaves_machine(strata *s)
     if (s == NULL || strata_ledger_is_shared(s))
         return true;
 
-    char *consents = st_sync_read_consents(s->log.env, s->log.dir);
+    char *consents = st_sync_read_consents(s->log.dir);
     bool is_synced = consents != NULL && strstr(consents, "\tledger") != NULL;
     free(consents);
     return is_synced;

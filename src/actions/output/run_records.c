@@ -15,8 +15,6 @@
 #define RUNS_DIR        "runs"
 #define RECORD_SIZE_MAX 2048
 #define HEARTBEAT_MS    1000
-/* 0.6.0 kept "BEGAN_MS ENDED_MS" of its last run in this file. */
-#define OLD_FILE "last-run"
 
 static struct st_pathname path_of(strata *s, uint64_t began_ms)
 {
@@ -82,25 +80,6 @@ static struct run_record read_record(strata *s, uint64_t began_ms)
     };
 }
 
-static bool read_old_record(strata *s, struct run_record *run)
-{
-    char text[RECORD_SIZE_MAX];
-    (void)st_file_head(st_path_in(strata_state_dir(s), OLD_FILE).text, text, sizeof text);
-
-    *run = (struct run_record){
-        .ending = {.cause = "unknown", .text = "of a cause that was not recorded"}};
-    struct st_str rest = st_str_of(text);
-    bool is_whole = st_take_digits(&rest, STRATA_NUMBER_MAX, &run->began_ms) &&
-                    st_take_text(&rest, " ") &&
-                    st_take_digits(&rest, STRATA_NUMBER_MAX, &run->ended_ms);
-
-    /* That version left no heartbeat, so a run without an end may have lasted until now. */
-    run->has_crashed = run->ended_ms == 0;
-    if (run->has_crashed)
-        run->ended_ms = out_now_ms();
-    return is_whole && run->ended_ms >= run->began_ms;
-}
-
 struct run_walk {
     strata *s;
     void (*visit)(void *arg, const struct run_record *run);
@@ -163,11 +142,6 @@ bool run_record_find(strata *s, enum run_choice choice, struct run_record *out)
 {
     struct run_search search = {.choice = choice};
     walk_records((struct run_walk){s, consider, &search});
-
-    struct run_record old;
-    if (search.best.began_ms == 0 && read_old_record(s, &old))
-        consider(&search, &old);
-
     *out = search.best;
     return out->began_ms != 0;
 }

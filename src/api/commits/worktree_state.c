@@ -14,16 +14,13 @@
 /* st_file_put() writes the next record there. */
 #define DRAFT ST_TREE_STATE_FILE ".new"
 
-static const struct {
-    const char *name;
-    const char *old_file; /* of 0.7.0 */
-} part_names[ST_TREE_PARTS] = {
-    [ST_TREE_READY] = {"ready", ".ready"},       [ST_TREE_PARKED] = {"parked", "-files.ready"},
-    [ST_TREE_BASES] = {"bases", ".bases"},       [ST_TREE_COMMITTED] = {"committed", ".committed"},
-    [ST_TREE_AS_ONE] = {"as-one", ".as-one"},    [ST_TREE_STASHES] = {"stashes", ".stashes"},
-    [ST_TREE_WATCH] = {"watch", ".watch"},       [ST_TREE_REVIEWED] = {"reviewed", ".reviewed"},
-    [ST_TREE_ADOPTED] = {"adopted", ".adopted"}, [ST_TREE_FRESH] = {"fresh", ".fresh"},
-    [ST_TREE_POOLED] = {"pooled", ".mark"},
+static const char *const part_names[ST_TREE_PARTS] = {
+    [ST_TREE_READY] = "ready",     [ST_TREE_PARKED] = "parked",
+    [ST_TREE_BASES] = "bases",     [ST_TREE_COMMITTED] = "committed",
+    [ST_TREE_AS_ONE] = "as-one",   [ST_TREE_STASHES] = "stashes",
+    [ST_TREE_WATCH] = "watch",     [ST_TREE_REVIEWED] = "reviewed",
+    [ST_TREE_ADOPTED] = "adopted", [ST_TREE_FRESH] = "fresh",
+    [ST_TREE_POOLED] = "pooled",
 };
 
 static struct st_pathname beside(const char *tree, const char *ending)
@@ -35,18 +32,12 @@ static struct st_pathname beside(const char *tree, const char *ending)
 
 bool st_tree_state_exists(const char *tree)
 {
-    return st_exists(beside(tree, ST_TREE_STATE_FILE).text) ||
-           st_exists(beside(tree, part_names[ST_TREE_READY].old_file).text) ||
-           st_exists(beside(tree, part_names[ST_TREE_BASES].old_file).text) ||
-           st_exists(beside(tree, part_names[ST_TREE_POOLED].old_file).text);
+    return st_exists(beside(tree, ST_TREE_STATE_FILE).text);
 }
 
 bool st_tree_state_owns_file(const char *name)
 {
     const char *ending = name + strcspn(name, ".");
-    for (enum st_tree_part part = 0; part < ST_TREE_PARTS; part++)
-        if (strcmp(ending, part_names[part].old_file) == 0)
-            return true;
     return strcmp(ending, ST_TREE_STATE_FILE) == 0 || strcmp(ending, DRAFT) == 0;
 }
 
@@ -127,7 +118,7 @@ static bool parse(struct st_str rest, struct st_tree_state *state)
 {
     bool is_whole = st_take_text(&rest, FIRST_LINE);
     for (enum st_tree_part part = 0; is_whole && part < ST_TREE_PARTS; part++)
-        if (st_take_text(&rest, part_names[part].name))
+        if (st_take_text(&rest, part_names[part]))
             is_whole = st_take_text(&rest, " ") && take_value(&rest, &state->parts[part]);
     return is_whole && st_str_equal(rest, ST_STR(LAST_LINE));
 }
@@ -136,23 +127,6 @@ static bool parse(struct st_str rest, struct st_tree_state *state)
 static bool is_absent(const char *path)
 {
     return !st_exists(path) && errno != EIO && errno != ENOMEM;
-}
-
-static enum st_code read_old_files(const char *tree, struct st_tree_state *state,
-                                   struct st_fault *fault)
-{
-    for (enum st_tree_part part = 0; part < ST_TREE_PARTS; part++) {
-        struct st_pathname path = beside(tree, part_names[part].old_file);
-        if (is_absent(path.text) || st_is_irregular(path.text))
-            continue;
-
-        struct st_tree_value *value = &state->parts[part];
-        put(value, ST_STR(""), st_file_mtime_ns(path.text));
-        enum st_code code = st_file_get(path.text, ST_FILE_SIZE_MAX, &value->text, NULL, fault);
-        if (code != ST_OK)
-            return code;
-    }
-    return ST_OK;
 }
 
 static enum st_code read_state(const char *tree, struct st_tree_state *state,
@@ -167,7 +141,7 @@ static enum st_code read_state(const char *tree, struct st_tree_state *state,
         return code;
 
     if (record.n == 0)
-        return read_old_files(tree, state, fault);
+        return ST_OK;
     if (parse(st_buf_str(&record), state))
         return check_memory(state, fault);
     return st_fail(fault, ST_IO,
@@ -216,22 +190,6 @@ enum st_code st_tree_state_begin(const char *tree, struct st_tree_state *state,
     return st_tree_state_read(tree, state, fault);
 }
 
-static enum st_code remove_file(const char *tree, const char *ending, struct st_fault *fault)
-{
-    struct st_pathname path = beside(tree, ending);
-    if (is_absent(path.text) || st_file_remove(path.text))
-        return ST_OK;
-    return st_fail_system(fault, -errno, "cannot remove %s", path.text);
-}
-
-static enum st_code remove_old_files(const char *tree, struct st_fault *fault)
-{
-    enum st_code code = ST_OK;
-    for (enum st_tree_part part = 0; part < ST_TREE_PARTS && code == ST_OK; part++)
-        code = remove_file(tree, part_names[part].old_file, fault);
-    return code;
-}
-
 enum st_code st_tree_state_commit(const char *tree, struct st_tree_state *state,
                                   struct st_fault *fault)
 {
@@ -247,7 +205,7 @@ enum st_code st_tree_state_commit(const char *tree, struct st_tree_state *state,
         if (!value->is_set)
             continue;
 
-        st_buf_printf(&record, "%s %" PRId64 " %zu\n", part_names[part].name, value->set_ns,
+        st_buf_printf(&record, "%s %" PRId64 " %zu\n", part_names[part], value->set_ns,
                       value->text.n);
         st_buf_add_line(&record, st_buf_str(&value->text));
     }
@@ -256,9 +214,7 @@ enum st_code st_tree_state_commit(const char *tree, struct st_tree_state *state,
         return st_fail(fault, ST_NO_MEMORY, "out of memory");
 
     struct st_pathname path = beside(tree, ST_TREE_STATE_FILE);
-    bool is_first = st_file_stamp_follow(path.text).size == 0;
-    code = st_file_put(st_env_posix(), path.text, st_buf_str(&record), true, fault);
-    return code == ST_OK && is_first ? remove_old_files(tree, fault) : code;
+    return st_file_put(st_env_posix(), path.text, st_buf_str(&record), true, fault);
 }
 
 void st_tree_state_release(struct st_tree_state *state)
@@ -270,10 +226,11 @@ void st_tree_state_release(struct st_tree_state *state)
     *state = (struct st_tree_state){0};
 }
 
-/* Without the record, the old files would count again, so they go first. */
 enum st_code st_tree_state_remove(const char *tree, struct st_fault *fault)
 {
     st_tree_remove(beside(tree, DRAFT).text);
-    enum st_code code = remove_old_files(tree, fault);
-    return code == ST_OK ? remove_file(tree, ST_TREE_STATE_FILE, fault) : code;
+    struct st_pathname path = beside(tree, ST_TREE_STATE_FILE);
+    if (is_absent(path.text) || st_file_remove(path.text))
+        return ST_OK;
+    return st_fail_system(fault, -errno, "cannot remove %s", path.text);
 }

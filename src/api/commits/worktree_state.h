@@ -8,8 +8,7 @@
  *     NAME TIME_NS SIZE\nBYTES\n      for each part that is set
  *     end\n
  *
- * Anything else is damage, and never counts as an empty state. A missing or empty file is no record. Then the
- * state comes from the files of 0.7.0, which had one for each part, such as 7.ready. The first change removes them.
+ * Anything else is damage, and never counts as an empty state. A missing or empty file is no record.
  */
 #ifndef ST_WORKTREE_STATE_H
 #define ST_WORKTREE_STATE_H

@@ -162,7 +162,7 @@ static enum st_code copy_once(struct backup_run *b)
     if (code == ST_OK && st_exists(rules.text))
         code = st_copy_start(rules.text, st_path_in(b->state.text, ST_BACKUP_PROJECT_RULES).text,
                              UINT64_MAX, &b->fault);
-    st_sync_remove_logins(log->env, b->state.text, ST_SYNC_ALL_LOGINS);
+    (void)st_sync_remove_logins(log->env, b->state.text, ST_SYNC_ALL_LOGINS);
     if (code == ST_OK && st_ledger_exists(log->env, log->dir))
         code = copy_log(b->s, st_path_in(log->dir, "strong").text, ledger.text, &b->fault);
     (void)st_directory_make(st_path_in(ledger.text, "run").text, 0777);

@@ -63,8 +63,8 @@ static const struct st_local_row in_state[] = {
      "Results of `once` that have not reached a Git remote; recent runs, for [their reports](report.md)."},
     {"work/", ST_OMIT, ST_SWEEP_BYTES,
      "Workers' checkpoints, locks and last answers, the rules that `run` has offered, and a failing check's output."},
-    {"cost-totals last-run", ST_COPY, ST_NO_TEXT,
-     "Each conversation's booked cost, without which a resumed one is overcounted; the last run of 0.6.0."},
+    {"cost-totals", ST_COPY, ST_NO_TEXT,
+     "Each conversation's booked cost, without which a resumed one is overcounted."},
     {"landing-texts", ST_COPY, ST_NO_TEXT, "Checksums that reveal outdated landing rules."},
 
     /* shared files */
@@ -80,6 +80,7 @@ static const struct st_local_row in_state[] = {
     {"memory-requests/ memory-mirrors/ memory-too-long/", ST_COPY, ST_NO_TEXT,
      "Which clone has [which project's memory](project-memory.md), and which combined index is too long."},
 
+    {"migrated", ST_OMIT, ST_NO_TEXT, "A mark that all files here have today's form. Without it, the next command checks that again."},
     {".gitignore", ST_COPY, ST_NO_TEXT, "Keeps the state out of commits."},
     {"*.lock landers/ *.new", ST_OMIT, ST_NO_TEXT, "A lock for each activity and merge queue process; unfinished writes."},
     {0},
@@ -96,7 +97,7 @@ static const struct st_local_row in_views[] = {
     {"skill-links-* openclaw-* ignored-names", ST_COPY, ST_NO_TEXT,
      "A client's links to skills; OpenClaw's key for a folder; a cache of what Git ignores."},
     {"edited lent ignored-by-*", ST_OMIT, ST_NO_TEXT, "In a linked worktree: whether it has edits, what it has inherited, and what commits leave out."},
-    {"marks/ seen-*", ST_OMIT, ST_NO_TEXT, "Who has read a tracked file, and who is about to write it."},
+    {"marks/", ST_OMIT, ST_NO_TEXT, "Who has read a tracked file, and who is about to write it."},
     {"lock exclude.lock busy writing ignoring-*/ *.new", ST_OMIT, ST_NO_TEXT, "Locks, and work in progress."},
     {0},
 };
@@ -121,6 +122,7 @@ static const struct st_local_row in_user[] = {
      "The dashboard's port and key, and notification destinations; landing rules, and the approved [rules file](rules-file.md)."},
     {"cluster/", ST_OMIT, ST_UNREACHED, "Cluster keys and settings, and etcd's data."},
     {"trees/ slots/", ST_OMIT, ST_UNREACHED, "The worktrees of tasks and checks, and the locks behind `STRATA_SLOT`."},
+    {"migrated", ST_OMIT, ST_NO_TEXT, "A mark that all files here have today's form."},
     {"shared-folders/", ST_OMIT, ST_NO_TEXT, "Which workspace shares each folder."},
     {"codex*/ copilot/ gemini/ openclaw*/ opencode/", ST_OMIT, ST_NO_TEXT, "Which workspaces need a client's setup."},
     {0},

@@ -1,8 +1,8 @@
 /*
  * stored_logins.c - the access tokens that are stored with a remote's URL.
  *
- * Git has the URL of a named remote, so the login that 0.7.0 stored for it goes. But a line of `remotes` that
- * begins with a URL may have the only copy. It stays, and only Git gets to see it.
+ * A line of `remotes` that begins with a URL may have the only copy of its login. That stays, and only Git gets to
+ * see it. Any other login in <state>/sync is spare, because Git has the URL of a named remote.
  */
 #include "engine/sync/sync_internal.h"
 
@@ -17,6 +17,7 @@ struct login_sweep {
     const struct st_env *env;
     struct st_pathname dir;
     enum st_sync_logins which;
+    bool has_failed;
 };
 
 static bool begins_with_url(const char *line)
@@ -46,7 +47,7 @@ static bool remove_logins(char *text, enum st_sync_logins which)
 
 static int sweep_file(void *arg, const char *name)
 {
-    const struct login_sweep *sweep = arg;
+    struct login_sweep *sweep = arg;
     bool has_consents = strcmp(name, "remotes") == 0;
     bool is_note =
         st_text_starts(st_str_of(name), "sent-") || st_text_starts(st_str_of(name), "failed-");
@@ -54,19 +55,21 @@ static int sweep_file(void *arg, const char *name)
         return 0;
 
     struct st_pathname path = st_path_in(sweep->dir.text, "%s", name);
-    struct st_fault ignored; /* the next sync tries again */
+    struct st_fault ignored;
     char *text = st_file_read(path.text, SIZE_MAX, NULL);
+    sweep->has_failed |= text == NULL;
     if (text != NULL && remove_logins(text, has_consents ? sweep->which : ST_SYNC_ALL_LOGINS))
-        (void)st_file_put(sweep->env, path.text, st_str_of(text), true, &ignored);
+        sweep->has_failed |=
+            st_file_put(sweep->env, path.text, st_str_of(text), true, &ignored) != ST_OK;
     free(text);
     return 0;
 }
 
-void st_sync_remove_logins(const struct st_env *env, const char *state_dir,
+bool st_sync_remove_logins(const struct st_env *env, const char *state_dir,
                            enum st_sync_logins which)
 {
-    struct login_sweep sweep = {env, st_path_in(state_dir, "sync"), which};
-    (void)env->list(env->ctx, sweep.dir.text, sweep_file, &sweep);
+    struct login_sweep sweep = {.env = env, .dir = st_path_in(state_dir, "sync"), .which = which};
+    return env->list(env->ctx, sweep.dir.text, sweep_file, &sweep) == 0 && !sweep.has_failed;
 }
 
 static char *read_with_logins(const char *state_dir)
@@ -74,23 +77,11 @@ static char *read_with_logins(const char *state_dir)
     return st_file_read(st_path_in(state_dir, "sync/remotes").text, SIZE_MAX, NULL);
 }
 
-/* A replica whose records travel with the ledger may never sync again. So each reader sweeps too. */
-char *st_sync_read_consents(const struct st_env *env, const char *state_dir)
+char *st_sync_read_consents(const char *state_dir)
 {
     char *text = read_with_logins(state_dir);
-    if (text == NULL)
-        return NULL;
-
-    bool needs_sweep = remove_logins(text, ST_SYNC_SPARE_LOGINS);
-    st_git_remove_logins(text);
-    if (!needs_sweep)
-        return text;
-
-    int lock = env->open(env->ctx, st_path_in(state_dir, "sync.lock").text,
-                         ST_OPEN_WRITE | ST_OPEN_CREATE);
-    if (lock >= 0 && env->lock_try(env->ctx, lock) >= 0)
-        st_sync_remove_logins(env, state_dir, ST_SYNC_SPARE_LOGINS);
-    st_fd_close(&lock);
+    if (text != NULL)
+        st_git_remove_logins(text);
     return text;
 }
 

@@ -175,7 +175,7 @@ void st_sync_clear_locks(struct st_sync *y, const char *url);
  */
 enum st_sync_consent { ST_SYNC_NOTHING, ST_SYNC_RECORDS, ST_SYNC_LEDGER };
 /* The file `remotes` without logins, or NULL. The caller frees it. */
-char *st_sync_read_consents(const struct st_env *env, const char *state_dir);
+char *st_sync_read_consents(const char *state_dir);
 enum st_code st_sync_agreed(struct st_sync *y, const char *url, enum st_sync_consent *out);
 /* The address that the remote had when it got consent. "": it has none. */
 void st_sync_agreed_address(const struct st_log *log, const char *remote, char out[ST_REMOTE_SIZE]);
@@ -187,9 +187,9 @@ enum st_code st_sync_may_push_ledger(const char *state_dir, const char *name,
                                      struct st_fault *fault);
 /* The remotes of the file, newline after each, appended to *out. A URL that another line covers is left out. */
 enum st_code st_sync_remotes(struct st_log *log, struct st_buf *out, struct st_fault *fault);
-/* Up to 0.7.0, the files in <state>/sync had whole URLs. The caller has the lock, or a private copy. */
+/* Removes logins from the files in <state>/sync. The caller has the lock, or a private copy. False: some may be left. */
 enum st_sync_logins { ST_SYNC_SPARE_LOGINS, ST_SYNC_ALL_LOGINS };
-void st_sync_remove_logins(const struct st_env *env, const char *state_dir,
+bool st_sync_remove_logins(const struct st_env *env, const char *state_dir,
                            enum st_sync_logins which);
 /* Whether the remote is a URL with another login than st_sync_agree() has stored. */
 bool st_sync_has_new_login(const struct st_sync *y);

@@ -52,7 +52,7 @@ static inline const char *st_sync_stage_name(const struct st_sync *y)
 {
     return y->here ? "fetched" : "in";
 }
-/* The URL y->remote, with the login that 0.7.0 has stored for it, if any. */
+/* The URL y->remote, with the login that is stored for it, if any. */
 void st_sync_stored_login(const struct st_sync *y, char out[ST_REMOTE_SIZE]);
 /* Forgets what was found of one remote. */
 void st_sync_forget(struct st_sync *y);

@@ -43,27 +43,6 @@ static int try_guard(const char *home, const char *name)
     return error;
 }
 
-/* Landers before 0.6.0 keep their tree beside the guard, inside the project. */
-static int remove_inner_tree(void *git, const char *name)
-{
-    struct land_git *g = git;
-    const char *home = land_format(g, "%s/" HOMES "/%s", g->common, name);
-    const char *tree = land_format(g, "%s/tree", home);
-    int guard_fd = st_exists(tree) ? try_guard(home, "guard") : -1;
-    if (guard_fd < 0)
-        return 0;
-
-    /* Git refuses a tree that is broken, but forgets one that is gone. */
-    ST_TRACE("land: removes the old scratch worktree of %s", name);
-    if (!st_git_do(land_git_to_the_end(g), "worktree", "remove", "--force", "--force", tree)) {
-        st_tree_remove(tree);
-        (void)st_git_do(land_git_to_the_end(g), "worktree", "remove", "--force", "--force", tree);
-    }
-    g->trouble = NULL;
-    st_fd_close(&guard_fd);
-    return 0;
-}
-
 /* `suffix` tells the trees of one target apart, and their guards. */
 static enum land_guard enter(struct land_git *g, const char *trees_dir, const char *target,
                              const char *suffix, struct land_scratch *out)
@@ -86,8 +65,6 @@ static enum land_guard enter(struct land_git *g, const char *trees_dir, const ch
 enum land_guard land_scratch_enter(struct land_git *g, const char *trees_dir, const char *target,
                                    struct land_scratch *out)
 {
-    const struct st_env *env = st_env_posix();
-    (void)env->list(env->ctx, st_path_in(g->common, HOMES).text, remove_inner_tree, g);
     return enter(g, trees_dir, target, "", out);
 }
 

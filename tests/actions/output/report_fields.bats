@@ -38,14 +38,10 @@ setup() {
     json '.data.run | .idle and .active == false and .cause == "finished" and .began <= .ended and has("text")'
 }
 
-@test "the stored run of 0.6.0, and that of 0.7.0" {
+@test "the stored form of a run" {
     local state
     state=$(strata status --json | jq -r .data.state_dir)
-    echo "1700000000000 1700000060000" >"$state/last-run"
-    try 0 report --json
-    json '.data | .since == "2023-11-14T22:13:20.000Z" and .until == "2023-11-14T22:14:20.000Z" and .run.cause == "unknown"'
-
-    mkdir "$state/runs"
+    mkdir -p "$state/runs"
     printf '1700000120000 worked last limit\nthe text\nthe hint\n\n' >"$state/runs/1700000100000"
     try 0 report --json
     json '.data.run | [.cause, .text, .hint, .ended] == ["limit", "the text", "the hint", "2023-11-14T22:15:20.000Z"]'

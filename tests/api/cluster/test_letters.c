@@ -251,7 +251,8 @@ static void test_only_durable_records_leave(void **state)
     (void)state;
     world_power_watch("a");
     strata *s = world_open("a", "ann");
-    ok(s, strata_beat(s, "this record is not flushed"));
+    strata_op op = {.kind = STRATA_COUNT, .entity = "unflushed", .delta = 1};
+    ok(s, strata_write(s, &op, 1, STRATA_NO_FLUSH, NULL, NULL));
     strata_close(s);
     pull(B, A);
     service_stop(A);

@@ -18,6 +18,7 @@ tests_in_memory += ['state-files', 'sync-and-archive-files', 'guards-that-hold',
 test('lib-backup', executable('test_backup', 'test_backup.c', dependencies: library_test), env: in_memory, timeout: 300)
 test('redact-mishaps', executable('test_redact_mishaps', 'test_redact_mishaps.c', dependencies: library_test),
   env: secret_env, timeout: 1200)
+command_tests += {'old-local-state': files('old_local_state.bats')}
 command_tests += {'drop-uploads': files('drop_uploads.bats')}
 
 # The test finds this beside the program: in tests/api/storage/ of the build directory.

@@ -199,13 +199,6 @@ Task: {{task}}'
     try 4 update 1 --channel easy
 }
 
-@test "a scratch tree below .git is removed" {
-    git worktree add -q --detach --lock .git/strata-landing/main-old/tree
-    hand_in 'touch a' && try 0 land
-    test ! -e .git/strata-landing/main-old/tree
-    hasnt "$(git worktree list)" .git/
-}
-
 @test "an agent that merges the target itself does not put an old submodule back" {
     export GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=protocol.file.allow GIT_CONFIG_VALUE_0=always
     git init -q "$TOP/lib" && git -C "$TOP/lib" commit -q --allow-empty -m one

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Far more than ST_MARKS_MAX lines, and all that versions up to 0.6.0 kept for one agent. Bytes. */
+/* Far more than ST_MARKS_MAX lines. Bytes. */
 #define MARKS_SIZE_MAX (256u * 1024)
 
 bool st_file_mark_is_of_call(const struct st_file_mark *mark)
@@ -68,9 +68,9 @@ struct st_file_mark st_file_mark_of(strata *s, const struct st_file_entry *e,
 
 /* --- its file --------------------------------------------------------------------------------- */
 
-static struct st_pathname file_of(const strata *s, const char *path)
+struct st_pathname st_file_marks_path(const char *home, const char *path)
 {
-    return st_path_in(s->files->home, "marks/%016" PRIx64, st_checksum(path, strlen(path)));
+    return st_path_in(home, "marks/%016" PRIx64, st_checksum(path, strlen(path)));
 }
 
 static bool parse(const char *line, struct st_file_mark *mark)
@@ -93,9 +93,9 @@ static bool parse(const char *line, struct st_file_mark *mark)
     return st_agent_check(st_str_of(mark->agent)) == ST_OK;
 }
 
-static void load(strata *s, const char *path, struct st_file_marks *out)
+void st_file_marks_load(strata *s, const char *path, struct st_file_marks *out)
 {
-    char *text = st_file_read(file_of(s, path).text, MARKS_SIZE_MAX, NULL);
+    char *text = st_file_read(st_file_marks_path(s->files->home, path).text, MARKS_SIZE_MAX, NULL);
     out->count = 0;
     for (char *rest = text; rest != NULL;) {
         struct st_file_mark mark;
@@ -107,7 +107,7 @@ static void load(strata *s, const char *path, struct st_file_marks *out)
 
 void st_file_marks_forget(strata *s, const char *path)
 {
-    (void)st_file_remove(file_of(s, path).text);
+    (void)st_file_remove(st_file_marks_path(s->files->home, path).text);
 }
 
 int st_file_marks_save(strata *s, const char *path, const struct st_file_marks *marks)
@@ -125,41 +125,14 @@ int st_file_marks_save(strata *s, const char *path, const struct st_file_marks *
     struct st_fault fault;
     env->mkdir(env->ctx, st_path_in(s->files->home, "marks").text);
     if (marks->count > 0 && !text.failed &&
-        st_file_put(env, file_of(s, path).text, st_buf_str(&text), false, &fault) == ST_OK)
+        st_file_put(env, st_file_marks_path(s->files->home, path).text, st_buf_str(&text), false,
+                    &fault) == ST_OK)
         return STRATA_OK;
 
     st_file_marks_forget(s, path); /* marks that are out of date are worse than none */
     if (marks->count == 0)
         return STRATA_OK;
     return st_lib_fail(s, ST_NO_SPACE, "cannot mark %s as read; is the disk full?", path);
-}
-
-/* Versions up to 0.6.0 keep "<content>:<base>\t<path>" in a file of the agent. Such a mark counts
- * for the agent's own commands. */
-static void import_old_marks(strata *s, struct st_file_marks *scratch)
-{
-    struct st_pathname old = st_path_in(s->files->home, "seen-%s", s->agent);
-    char *text = st_file_read(old.text, MARKS_SIZE_MAX, NULL);
-    for (char *rest = text; rest != NULL;) {
-        char *path = strsep(&rest, "\n");
-        char line[3 * ST_ID_SIZE];
-        struct st_file_mark mark;
-        snprintf(line, sizeof line, "%c %s 0 0 %s", ST_MARK_SPENT, s->agent, strsep(&path, "\t"));
-        if (path == NULL || !parse(line, &mark))
-            continue;
-        load(s, path, scratch);
-        st_file_marks_put(scratch, mark);
-        (void)st_file_marks_save(s, path, scratch);
-    }
-    if (text != NULL)
-        (void)st_file_remove(old.text);
-    free(text);
-}
-
-void st_file_marks_load(strata *s, const char *path, struct st_file_marks *out)
-{
-    import_old_marks(s, out);
-    load(s, path, out);
 }
 
 /* --- after a save ----------------------------------------------------------------------------- */
@@ -208,7 +181,7 @@ void st_file_marks_advance(struct st_tracked *t)
     if (t->writer.agent[0] == '\0')
         return;
 
-    load(t->s, t->e->path, &marks);
+    st_file_marks_load(t->s, t->e->path, &marks);
     struct st_file_mark *read = st_file_marks_find(&marks, t->writer.agent, false);
     if (t->writer.is_announced)
         advance_announced(t, &marks);

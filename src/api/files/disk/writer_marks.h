@@ -57,6 +57,8 @@ bool st_file_mark_is_of_call(const struct st_file_mark *mark);
 bool st_file_mark_shown(struct st_tracked *t, const struct st_file_mark *mark,
                         struct st_shown *out);
 
+/* The file with the marks of `path`, in the worktree whose lists are in `home`. */
+struct st_pathname st_file_marks_path(const char *home, const char *path);
 /* Marks are hints, so those that cannot be read count as absent. */
 void st_file_marks_load(strata *s, const char *path, struct st_file_marks *out);
 struct st_file_mark *st_file_marks_find(struct st_file_marks *marks, const char *agent,

@@ -257,27 +257,12 @@ static void note_hook(struct hook_setup *setup, const char *place, const struct 
         setup->places = cli_format(setup->c, "%s%s %s\n", setup->places, place, hook->name);
 }
 
-/* Releases before 0.11.0 keep no list. 0.10.0 has created the first three hooks unless the file was there, and
- * earlier releases only pre-push. So that hook alone is no sign of a removal. */
-static void infer_places(struct hook_setup *setup)
-{
-    bool has_only_pre_push = true;
-    for (int id = GIT_PRE_PUSH; id <= GIT_POST_CHECKOUT; id++)
-        has_only_pre_push &= is_in_file(setup, &git_hooks[id]) == (id == GIT_PRE_PUSH);
-
-    for (int id = GIT_PRE_PUSH; !has_only_pre_push && id <= GIT_POST_CHECKOUT; id++)
-        if (!st_exists(path_of(setup, &git_hooks[id])))
-            note_hook(setup, "file", &git_hooks[id]);
-}
-
 static void read_places(struct hook_setup *setup)
 {
     const char *text = user_file_read(setup->c, st_git_common_file(setup->c->s, PLACES_FILE).text);
     const char *stamp_end = text != NULL ? strchr(text, '\n') : NULL;
     if (stamp_end != NULL)
         setup->places = stamp_end + 1;
-    else if (setup->is_own_dir)
-        infer_places(setup);
 }
 
 static uint64_t changed_ns(struct st_pathname path)

@@ -45,6 +45,18 @@ LIST='^pwrite64 .*/views/tracked'
     has "$flushed" 'fsync a/QUEUE.md'
 }
 
+@test "a count and an agent's status are flushed before the answer, unless --no-flush is given" {
+    begin
+    strace -o trace true || skip "this machine cannot trace"
+    last_call_on_log() {
+        ASAN_OPTIONS=detect_leaks=0 strace -y -o trace -e trace=fsync,fdatasync,pwrite64 "$STRATA" -C a "$@" >/dev/null
+        grep '/strata/log/.*[.]jsonl>' trace | tail -1 | cut -d'(' -f1
+    }
+    has "$(last_call_on_log count builds +1)" sync
+    same "$(last_call_on_log count builds +1 --no-flush)" pwrite64
+    has "$(last_call_on_log beat --agent ann 'at work')" sync
+}
+
 @test "a file that is written again with the same text is flushed, and an untouched one is not" {
     begin
     put a/notes/plan.md '- first'

@@ -91,6 +91,52 @@ begin() {
     hasnt "$output" "workspace is gone"
 }
 
+units() {
+    cat "$HOME"/.config/systemd/user/*.service | grep ^ExecStart
+}
+
+# A stopped service stands for one that has not noticed the move yet. It still holds its lock.
+@test "after a rename, status warns, and share replaces the service and keeps its settings" {
+    begin
+    try 0 -C a sync --unit --watch 1s
+    patiently share_sees_a_round
+    pid=$(service_pid)
+    kill -STOP "$pid"
+    mv a renamed
+    strata -C renamed status --json >status.json
+    kill -CONT "$pid"
+    jq -e --arg old "$PWD/a" '.data.warnings[0] | .kind == "not_syncing" and (.text | contains($old) and contains("strata share"))' status.json
+
+    try 0 -C renamed share --yes
+    [ "$(service_pid)" != "$pid" ]
+    same "$(units | wc -l)" 1
+    has "$(units)" "\"--watch\" \"1s\" \"--dir\" \"$PWD/renamed\""
+    echo '- after the rename' >>renamed/notes.md
+    patiently reaches_hub 'after the rename'
+    hasnt "$(strata -C renamed status 2>&1)" background
+}
+
+@test "a link at the old place does not hide a move, and uninit removes the old unit" {
+    begin
+    mv a moved
+    ln -s moved a
+    warnings_are not_syncing
+
+    person 0 -C moved uninit
+    service_has_ended
+    same "$(find "$HOME/.config/systemd/user" -name '*.service')" ""
+}
+
+@test "a copy of the folder leaves the original's service alone" {
+    begin
+    pid=$(service_pid)
+    cp -a a copy
+    hasnt "$(strata -C copy status 2>&1)" "has moved"
+    try 0 -C copy sync --no-unit
+    same "$(service_pid)" "$pid"
+    has "$(units)" "$PWD/a"
+}
+
 @test "an outage is one line of the log, and a warning while it lasts" {
     begin
     try 0 -C a sync --unit --watch 1s
