@@ -10,7 +10,7 @@ rm -f "$bin/strata" "$bin/strata-serve" "$lib"/libstrata.* "$lib/pkgconfig/strat
     "$include/strata.h" "$include/strata_limits.h" "$include"/strata/*.h \
     "$data/bash-completion/completions/strata" "$data/zsh/site-functions/_strata" \
     "$data/fish/vendor_completions.d/strata.fish" "$data/strata/forges/github.sh" "$data/strata/forges/gitea.sh"
-rm -rf "$data/doc/strata/docs" "$data/doc/strata/README.md"
+rm -rf "$data/doc/strata/docs" "$data/doc/strata/README.md" "$data/doc/strata/CHANGELOG.md"
 rmdir "$data/strata/forges" "$data/strata" "$data/doc/strata" 2>/dev/null || true # if they are there, and empty
 spare=$bin/../libexec/strata
 [ ! -d "$spare" ] || { rm -f "$spare/etcd" && rmdir "$spare"; }

@@ -96,7 +96,7 @@ def check_the_check() -> None:
 
 def main() -> None:
     check_the_check()
-    written_by_hand = [page for page in all_pages() if page.name != "commands.md"]
+    written_by_hand = [page for page in all_pages() if page.name not in ("commands.md", "CHANGELOG.md")]
     found = [f"{page.relative_to(ROOT)}: {line.strip()}: {fault}" for page in written_by_hand
              for line in code(page.read_text(encoding="utf-8")) if line not in NOT_IN_STRATA for fault in faults(line)]
     sys.exit("\n".join(found) or 0)

@@ -9,7 +9,7 @@ INLINE = re.compile(r"(?<!`)(`+)(?!`)((?:(?!\n\n).)+?)(?<!`)\1(?!`)", re.S)
 
 
 def all_pages() -> list[Path]:
-    others = ["README.md", "CONTRIBUTING.md", "proof/README.md", "tests/README.md", "tests/compat/README.md"]
+    others = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "proof/README.md", "tests/README.md", "tests/compat/README.md"]
     return [ROOT / name for name in others] + sorted((ROOT / "docs").rglob("*.md"))
 
 

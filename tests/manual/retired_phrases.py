@@ -10,7 +10,7 @@ from pathlib import Path
 
 from pages import INLINE, ROOT, without_blocks
 
-PAGES = ("README.md", "docs/*.md", "docs/*/*.md")
+PAGES = ("README.md", "CHANGELOG.md", "docs/*.md", "docs/*/*.md")
 USUAL_TERMS = {
     r"copy that (decides|decided|does not decide)": "coordinator",
     r"signs? of life": "heartbeat",
