@@ -6,7 +6,7 @@ typedef struct strata_archive_options {
     size_t size;            /* of this struct */
     uint64_t older_than_ms; /* younger records stay in the logs */
     bool drop;    /* give up the history of that age, and the results of once-only operations */
-    bool force;   /* even if other copies run a release that cannot read a snapshot */
+    bool force;   /* has no effect */
     bool dry_run; /* only count the records */
 } strata_archive_options;
 
@@ -17,8 +17,7 @@ typedef struct strata_archived {
     uint64_t size_before, size_after; /* of the state directory; bytes */
 } strata_archived;
 
-/* Replaces old records by a snapshot, while other processes go on. It runs the program gzip.
- * Afterwards, releases before 0.4.0 refuse this copy. STRATA_CONFLICT: see `force`. */
+/* Replaces old records by a snapshot, while other processes go on. It runs the program gzip. */
 int strata_archive(strata *s, const strata_archive_options *options, strata_archived *out);
 
 /* A part of the history that the snapshot covers. */

@@ -52,17 +52,14 @@ int strata_stop_each(strata *s, int (*visit)(void *arg, const strata_stop *stop)
 typedef struct strata_epochs {
     uint64_t used, limit;
     uint64_t copies; /* so many of the used epochs began with a new copy */
-    bool folded;     /* `limit` is the higher one */
+    bool folded;     /* always true */
     char text[256];  /* the above, as a sentence for people */
 } strata_epochs;
 
-/* Whether half of the limit is used. Only then does it fill *out. If the ledger, which has its own
- * epochs, is nearer to its limit, *out describes the ledger. */
+/* Whether half of the limit is used. Only then does it fill *out. */
 int strata_epochs_run_low(strata *s, bool *low, strata_epochs *out);
 
-/* Raises the limit: from now on, this copy folds old epochs, and so does each copy that receives such
- * a fold. Nothing is removed. Releases before 0.5.0 then ask for an update. It needs no free epoch,
- * and a repeat changes nothing. A handle that was opened at the limit stays read-only. */
+/* Has no effect, since old epochs fold by themselves. */
 int strata_epochs_fold(strata *s);
 
 #endif

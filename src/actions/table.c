@@ -38,6 +38,7 @@ extern const struct action pending_actions[];
 extern const struct action resolve_actions[];
 extern const struct action report_actions[];
 extern const struct action history_actions[];
+extern const struct action format_actions[];
 extern const struct action worker_step_actions[];
 extern const struct action once_step_actions[];
 extern const struct action tool_begin_actions[];
@@ -56,7 +57,7 @@ static const struct action *const tables[] = {
     once_step_actions,    tool_begin_actions,  tool_note_actions,   lock_actions,
     reserve_path_actions, coordinator_actions, budget_actions,      budget_statement_actions,
     op_machine_actions,   pending_actions,     resolve_actions,     pausing_actions,
-    report_actions,       history_actions,
+    report_actions,       history_actions,     format_actions,
 };
 
 bool action_next(struct action_cursor *at)

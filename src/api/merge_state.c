@@ -4,6 +4,7 @@
 
 #include "api/coordination/ledger_access.h"
 #include "api/handle/ephemeral_writing.h"
+#include "api/replicas/format_raising.h"
 #include "api/storage/redact.h"
 #include "engine/store/log/heartbeat_slots.h"
 
@@ -109,6 +110,7 @@ int strata_merge_state(strata *s, const char *dir, bool adopt, strata_merge_resu
     st_lib_redact_due(s);
     st_lib_take_names(s, other);
     st_heartbeat_each(s->log.env, other, take_slot, s, &fault);
+    st_format_review(s);
     out->records = in.records;
     out->writers = in.writers;
     out->waiting = in.waiting;

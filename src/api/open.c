@@ -11,6 +11,7 @@
 #include "api/landing/task_git_advice.h"
 #include "api/old_local_state.h"
 #include "api/recurring/recurring.h"
+#include "api/replicas/format_raising.h"
 #include "api/tasks/operator_guard.h"
 #include "base/git/git_ssh.h"
 #include "base/os/caller.h"
@@ -206,6 +207,7 @@ int strata_open(const char *dir, const strata_options *options, strata **out, st
         (void)st_remote_ledger_name(s);
     st_presence_arrive(s, NULL);
     list_handle(s);
+    st_format_review_if_alone(s);
     *out = s;
     return ST_OK;
 }

@@ -6,6 +6,7 @@
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
 #include "api/remote_ledger_sync.h"
+#include "api/replicas/format_raising.h"
 #include "api/replicas/replicas.h"
 #include "api/storage/redact.h"
 #include "api/storage/retired_replicas.h"
@@ -264,6 +265,19 @@ static void report_repair(strata *s, const struct st_fork_repaired *m)
             m->number_low + 1, m->number_high, m->suffix);
 }
 
+static int take_manifests(struct round *r)
+{
+    strata *s = r->s;
+    bool has_raised_format = false;
+    for (const struct st_remote_ref *ref = r->y.refs; ref < r->y.refs + r->y.ref_count; ref++) {
+        if (ref->manifest.name[0] == '\0' || ref->refused)
+            continue;
+        st_lib_add_name(s, ref->replica, ref->manifest.name);
+        has_raised_format |= ref->manifest.has_raised_format;
+    }
+    return has_raised_format ? st_lib_log_code(s, st_log_raise_format(&s->log)) : STRATA_OK;
+}
+
 static int receive(struct round *r)
 {
     strata *s = r->s;
@@ -292,9 +306,8 @@ static int receive(struct round *r)
     if (st_sync_check_lanes(&r->y) != ST_OK)
         return sync_fault(r);
 
-    for (size_t i = 0; i < r->y.ref_count; i++)
-        if (r->y.refs[i].manifest.name[0] != '\0' && !r->y.refs[i].refused)
-            st_lib_add_name(s, r->y.refs[i].replica, r->y.refs[i].manifest.name);
+    if (take_manifests(r) != STRATA_OK)
+        return s->error.code;
     st_sync_take_board(&r->y);
     r->out->taken += in.records;
     r->out->waiting = in.waiting;
@@ -456,6 +469,9 @@ static int send_news(struct round *r, bool *again)
 {
     struct st_tail tail = {0};
     struct st_sent sent = {0};
+    bool knows_all = r->y.refusal_count == 0 && r->for_ledger->error.code == STRATA_OK;
+    if (knows_all && !r->s->is_nested)
+        st_format_review(r->s);
     files_update(r);
     (void)st_log_tail(&r->s->log, &tail);
 

@@ -1,5 +1,6 @@
 program_sources += files(
   'case_option.c',
+  'format_raise.c',
   'pending_cases.c',
   'period_report.c',
   'resolve.c',

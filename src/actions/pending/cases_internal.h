@@ -85,6 +85,10 @@ int replica_case_describe(strata *s, struct found_case *c);
 /* Those whose subjects begin with "git-". The evidence has the replica's state before the second call. */
 int replica_git_cases_find(struct case_search *all);
 void replica_git_case_describe(struct found_case *c);
+/* The one with this subject. */
+#define CASE_FORMAT_SUBJECT "format"
+int format_case_find(struct case_search *all);
+void format_case_describe(struct found_case *c);
 
 int stranded_cases_find(struct case_search *all);
 int stranded_case_describe(strata *s, struct found_case *c);

@@ -143,7 +143,7 @@ static int add_skipped(void *all, const strata_task *t, uint64_t done_ms)
     const char *lack =
         has_landed ? "its confinement or its guards (--confine, --guard), or its pull request"
                    : "landing it";
-    json_t *title = out_json_line("an older Strata finished task %s without %s: %s", t->id, lack,
+    json_t *title = out_json_line("task %s was finished without %s: %s", t->id, lack,
                                   out_excerpt(t->title).text);
     return case_add(all, CASE_UNLANDED, NULL, t->id, done_ms, title, json_object());
 }
@@ -192,6 +192,7 @@ static int describe_skipped(strata *s, struct found_case *c)
 
     case_show(c, "commit", d.commit[0] != '\0' ? d.commit : "(none was recorded)");
     case_show(c, "branch", d.branch);
+    case_show(c, "cause", "this happens if a machine finishes a task before the rule reaches it");
     case_offer(c, answers);
     case_say_meanwhile(c, "It counts as done, and the tasks that depend on it can start.");
     return STRATA_OK;

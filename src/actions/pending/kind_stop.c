@@ -21,23 +21,21 @@
 #define STOP_LEDGER_DAMAGED (STRATA_STOPS + 1)
 /* It was given up, or deleted. */
 #define STOP_LEDGER_GONE (STRATA_STOPS + 2)
-/* Warnings: work still goes on. After `doctor --fold-epochs`, no command makes more room. */
-#define STOP_EPOCHS_LOW        (STRATA_STOPS + 3)
-#define STOP_FOLDED_EPOCHS_LOW (STRATA_STOPS + 4)
-#define STOP_MEMBER_DOWN       (STRATA_STOPS + 5)
+/* Warnings: work still goes on. */
+#define STOP_EPOCHS_LOW  (STRATA_STOPS + 3)
+#define STOP_MEMBER_DOWN (STRATA_STOPS + 4)
 /* The ledger is on a Git remote. Their answers name it, so offer_remote_move() adds them. */
-#define STOP_REMOTE_STOPPED (STRATA_STOPS + 6)
-#define STOP_REMOTE_MOVING  (STRATA_STOPS + 7)
-#define STOP_REMOTE_MOVED   (STRATA_STOPS + 8)
+#define STOP_REMOTE_STOPPED (STRATA_STOPS + 5)
+#define STOP_REMOTE_MOVING  (STRATA_STOPS + 6)
+#define STOP_REMOTE_MOVED   (STRATA_STOPS + 7)
 
 /* A restart or an update takes less, and needs no operator. */
 #define MEMBER_DOWN_MS 60000
 
-#define FOLD_EPOCHS                                                                                \
+#define MOVE_TO_NEW_WORKSPACE                                                                      \
     {                                                                                              \
-        "fold", "Make room; all replicas then need Strata 0.5.0", .terminal = true, .call = {      \
-            {"doctor"},                                                                            \
-            {"--fold-epochs"},                                                                     \
+        "export", "See how to move to a new workspace", .terminal = true, .call = {                \
+            {"help", "export"},                                                                    \
             .subject = "",                                                                         \
             .unguarded = true                                                                      \
         }                                                                                          \
@@ -68,20 +66,13 @@ static const struct stop_text {
                             "this workspace has reached its limit of epochs",
                             "",
                             NO_WRITES,
-                            {FOLD_EPOCHS}},
+                            {MOVE_TO_NEW_WORKSPACE}},
     [STOP_EPOCHS_LOW] = {CASE_STORAGE,
-                         "epochs-low",
-                         "this workspace is running out of epochs",
+                         "epochs-end",
+                         "this workspace has to move to a new one before its epochs end",
                          "",
                          WRITES_GO_ON,
-                         {FOLD_EPOCHS}},
-    [STOP_FOLDED_EPOCHS_LOW] = {CASE_STORAGE,
-                                "epochs-end",
-                                "this workspace has to move to a new one before its epochs end",
-                                "",
-                                WRITES_GO_ON,
-                                {{"export", "See how", .terminal = true,
-                                  .call = {{"help", "export"}, .subject = "", .unguarded = true}}}},
+                         {MOVE_TO_NEW_WORKSPACE}},
     [STRATA_STOP_DISK_FULL] = {CASE_STORAGE,
                                "disk-full",
                                "the disk of this workspace is full",
@@ -326,8 +317,6 @@ static int add_epochs(struct case_search *all, const struct stops *stops)
         return STRATA_OK;
 
     int stop = stopped ? STRATA_STOP_EPOCHS : STOP_EPOCHS_LOW;
-    if (epochs.folded)
-        stop = STOP_FOLDED_EPOCHS_LOW;
     struct st_pathname logs = st_path_in(strata_state_dir(all->s), "log");
     return add_stop(all, stop, (uint64_t)st_file_mtime_ns(logs.text) / 1000000, epochs.text);
 }

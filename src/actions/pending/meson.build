@@ -13,6 +13,7 @@ program_sources += files(
   'kind_dependency.c',
   'kind_file.c',
   'kind_unreceived.c',
+  'kind_format.c',
   'kind_guarded.c',
   'kind_key.c',
   'kind_landing.c',

@@ -2,6 +2,7 @@
 #include "api/internal/service_ledger.h"
 
 #include "api/coordination/ledger_access.h"
+#include "api/replicas/format_raising.h"
 #include "engine/strong/ledger/etcd_client.h"
 #include "engine/strong/ledger/etcd_cluster.h"
 
@@ -90,7 +91,11 @@ int st_cluster_announce(strata *s, const char *note)
 int st_cluster_upkeep(strata *s)
 {
     int code = st_lib_ledger_open_writable(s);
-    return code == STRATA_OK ? result_of(s, st_ledger_upkeep(s->ledger)) : code;
+    if (code == STRATA_OK)
+        code = result_of(s, st_ledger_upkeep(s->ledger));
+    if (code == STRATA_OK)
+        st_format_review_in_cluster(s);
+    return code;
 }
 
 int st_cluster_make_room(strata *s)

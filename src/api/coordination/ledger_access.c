@@ -6,6 +6,7 @@
 #include "api/handle/background_wake.h"
 #include "engine/store/log/lanes.h"
 #include "engine/strong/ledger/ledger_notes.h"
+#include "engine/strong/ledger/ledger_programs.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
@@ -48,6 +49,8 @@ int st_lib_ledger_open(strata *s)
     st_ledger_set_tag(s->ledger, s->request.tag);
     if (st_log_is_ephemeral(&s->log))
         st_ledger_set_job(s->ledger, s->log.identity.name, run_attempt());
+    if (!st_format_is_current(s))
+        st_ledger_announce_format(s->ledger);
     st_ledger_set_host(s->ledger, s->git_host, s, &s->log);
     st_ledger_set_request_ms(s->ledger, s->work_wait_ms);
     if (opened_joined(s))

@@ -75,6 +75,20 @@ bool st_lib_knows_replica(strata *s, const char *wanted)
     return false;
 }
 
+enum st_code
+st_lib_names_each(strata *s, enum st_code (*visit)(void *arg, uint64_t replica, uint64_t met_by_ms),
+                  void *arg)
+{
+    char *names = read_names(s->log.dir), name[ST_AGENT_SIZE_MAX + 1];
+    int64_t changed_ns = st_file_mtime_ns(st_path_in(s->log.dir, "names").text);
+    enum st_code code = ST_OK;
+    uint64_t replica;
+    for (struct st_str rest = st_str_of(names); code == ST_OK && next_name(&rest, &replica, name);)
+        code = visit(arg, replica, (uint64_t)changed_ns / ST_NS_PER_MS);
+    free(names);
+    return code;
+}
+
 void st_lib_add_name(strata *s, uint64_t replica, const char *name)
 {
     char known[ST_AGENT_SIZE_MAX + 1];

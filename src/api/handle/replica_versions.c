@@ -127,33 +127,3 @@ enum st_code st_lib_replicas(strata *s, const strata_replica_info **out, size_t 
     *count = list.count;
     return code;
 }
-
-int st_old_copies(strata *s, const char *since, const char **names, size_t *count)
-{
-    const strata_replica_info *copies;
-    size_t copy_count, size;
-    struct st_buf list = st_buf_new();
-    uint64_t now = s->log.env->wall_ms(s->log.env->ctx);
-    *count = 0;
-    enum st_code code = st_lib_replicas(s, &copies, &copy_count);
-    for (size_t i = 0; code == ST_OK && i < copy_count; i++)
-        if (copies[i].last_ms + ST_COPY_SILENT_MS >= now &&
-            st_version_is_older(st_str_of(copies[i].version), st_str_of(since))) {
-            st_buf_add_text(&list, (*count)++ > 0 ? ", " : "");
-            st_buf_add_text(&list, copies[i].name);
-        }
-    code = st_lib_lend(s, code, &list, names, &size);
-    return code == ST_OK ? STRATA_OK : st_lib_index_fault(s, code);
-}
-
-void st_warn_of_old_copies(strata *s, const char *since, const char *consequence)
-{
-    if (st_lib_begin(s) != STRATA_OK)
-        return;
-
-    const char *names;
-    size_t count;
-    if (st_old_copies(s, since, &names, &count) == STRATA_OK && count > 0)
-        st_lib_notice(s, "update Strata on %s: that version %s", names, consequence);
-    st_lib_end(s);
-}

@@ -194,21 +194,6 @@ static int keep_locally(strata *s, enum st_landing_part part, const char *scope,
     return STRATA_OK;
 }
 
-static void warn_of_old_copies(strata *s, const char *since, const char *what_they_do)
-{
-    if (st_lib_begin(s) != STRATA_OK)
-        return;
-
-    const char *names;
-    size_t count;
-    if (st_old_copies(s, since, &names, &count) == STRATA_OK && count > 0)
-        st_lib_notice(s,
-                      "update Strata on %s: an older version %s; each of those becomes an item in "
-                      "`strata pending`",
-                      names, what_they_do);
-    st_lib_end(s);
-}
-
 static void set_number(struct st_landing_texts *texts, enum st_landing_part part, uint64_t number)
 {
     if (number == 0)
@@ -350,17 +335,6 @@ int strata_landing_rule_set(strata *s, const strata_landing_change *change)
         code = st_lib_append(s, &r, NULL, NULL, ST_APPEND_UNGUARDED);
     if (code == STRATA_OK && scope[0] == '\0')
         code = st_landing_offers_update(s, &given, false);
-
-    if (code == STRATA_OK && (is_given(change->target) || is_given(change->check)))
-        warn_of_old_copies(s, "0.5.0", "finishes tasks without landing them");
-
-    bool restrains = is_given(texts[ST_LAND_CONFINE]) || is_given(texts[ST_LAND_GUARD]) ||
-                     is_given(texts[ST_LAND_GUARD_EXISTING]);
-    if (code == STRATA_OK && restrains)
-        warn_of_old_copies(s, "0.6.0", "lands tasks without the sandbox or guarded files");
-    else if (code == STRATA_OK && is_given(texts[ST_LAND_VIA]))
-        warn_of_old_copies(s, "0.6.0",
-                           "that has a target branch pushes tasks without a pull request");
     return code;
 }
 

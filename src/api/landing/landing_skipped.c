@@ -1,6 +1,6 @@
 /*
- * landing_skipped.c - tasks that an older program finished without landing them, or has landed
- * without their confinement or their guards.
+ * landing_skipped.c - tasks that were finished without landing, or have landed without their sandbox or their
+ * guards. That happens on a replica which the rule has not reached yet.
  */
 #include "api/landing/landing_queue_order.h"
 

@@ -129,7 +129,7 @@ static enum st_code compare(struct state_reading *k, const struct st_other_repli
     r->as_of_ms = MIN(c.time_ms, k->now_ms); /* its clock may be ahead */
     if (c.version != NULL)
         r->version = c.version;
-    st_replica_read_heartbeat(k->s, other->replica, c.time_ms, r);
+    st_replica_read_heartbeat(k->s, other->replica, r);
     judge(k, &c, r);
 
     bool is_retired = retired_ms != 0 && c.time_ms <= retired_ms;

@@ -130,8 +130,7 @@ struct st_sync;
 /* Notes the heartbeats that a sync has found. Returns when the next look is due, by the wall clock. */
 uint64_t st_silences_review(strata *s, const struct st_sync *y);
 bool st_silences_may_exist(strata *s);
-/* Adds what the heartbeats say to a state from the records, of which the latest has the time `written_ms`. */
-void st_replica_read_heartbeat(strata *s, uint64_t replica, uint64_t written_ms,
-                               struct st_replica_state *r);
+/* Adds what the heartbeats say to a state from the records. */
+void st_replica_read_heartbeat(strata *s, uint64_t replica, struct st_replica_state *r);
 
 #endif

@@ -13,15 +13,13 @@
 
 #include "base/git/git_refusal.h"
 #include "base/os/file_replace.h"
-#include "engine/core/version_rows.h"
 #include "engine/sync/unsent.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
-#define NOTE_FILE                     "sync/heartbeats"
-#define FIRST_RELEASE_WITH_HEARTBEATS "0.10.0"
+#define NOTE_FILE "sync/heartbeats"
 /* After an outage, a service may first have to wait out a request that hangs. */
 #define RECOVERY_MS (ST_GIT_NETWORK_WAIT_MS + UINT64_C(5) * 60 * 1000)
 
@@ -158,21 +156,14 @@ bool st_silences_may_exist(strata *s)
     return found;
 }
 
-void st_replica_read_heartbeat(strata *s, uint64_t replica, uint64_t written_ms,
-                               struct st_replica_state *r)
+void st_replica_read_heartbeat(strata *s, uint64_t replica, struct st_replica_state *r)
 {
     char *note = r->has_service ? read_note(s) : NULL;
     struct sighting seen = find_sighting(note, replica);
     free(note);
 
-    /* Only a record tells the version. So after an upgrade, an idle replica still seems to run the old one. */
-    bool is_old = r->version[0] != '\0' &&
-                  st_version_is_older(st_str_of(r->version), ST_STR(FIRST_RELEASE_WITH_HEARTBEATS));
-    bool is_downgraded = is_old && written_ms > seen.beat.time_ms;
-    if (seen.beat.time_ms == 0 || is_downgraded)
+    if (seen.beat.time_ms == 0)
         return;
-    if (is_old)
-        r->version = "";
 
     r->has_service = !seen.beat.is_off;
     if (!r->has_service)

@@ -46,30 +46,6 @@ static uint64_t state_size(const strata *s)
     return st_tree_measure(s->log.dir, 3).size;
 }
 
-/* The replicas that cannot read a snapshot. */
-static int find_old_replicas(strata *s, const char **names, size_t *count)
-{
-    int code = st_lib_begin(s);
-    if (code != STRATA_OK)
-        return code;
-    code = st_old_copies(s, "0.4.0", names, count);
-    st_lib_end(s);
-    return code;
-}
-
-static int check_other_copies(strata *s)
-{
-    const char *names;
-    size_t count = 0;
-    int code = find_old_replicas(s, &names, &count);
-    if (code != STRATA_OK || count == 0)
-        return code;
-    st_lib_fail(s, ST_CONFLICT, "these replicas run a Strata that cannot read a snapshot: %s",
-                names);
-    return st_lib_hint(s, "nothing was changed; update them, write something there, and sync. With "
-                          "--force, they receive nothing from this replica until they are updated");
-}
-
 int strata_archive(strata *s, const strata_archive_options *o, strata_archived *out)
 {
     ST_ENTER(s);
@@ -128,10 +104,8 @@ int st_lib_archive(strata *s, const strata_archive_options *o, struct st_dropped
         plan.until_ms = UINT64_MAX;
     else if (o->older_than_ms < now_ms(s))
         plan.until_ms = now_ms(s) - o->older_than_ms;
-    int code = versions != NULL ? st_replicas_need_release(s, "0.9.0", "follow dropped versions")
-                                : STRATA_OK;
-    if (code == STRATA_OK && !o->force)
-        code = check_other_copies(s);
+    int code =
+        versions != NULL ? st_replicas_check_erasing(s, "follow dropped versions") : STRATA_OK;
     if (code == STRATA_OK && !o->dry_run && !s->log.read_only)
         code = st_recurring_archive(s, plan.until_ms);
     if (code != STRATA_OK)
@@ -199,8 +173,8 @@ int strata_archive_rule_get(strata *s, strata_archive_rule *out)
     if (st_log_is_ephemeral(&s->log))
         return st_jobs_archive_rule_get(s, out);
 
-    /* A rule raises the format, so other workspaces need not look for one. */
-    if (s->log.identity.raised_format)
+    /* A rule allows snapshots, so other workspaces need not look for one. */
+    if (s->log.identity.allows_snapshots)
         (void)st_file_head(st_path_in(s->log.dir, RULE_FILE).text, text, sizeof text);
     struct st_str rest = st_str_of(text);
     out->on = take_field(&rest, STRATA_NUMBER_MAX, &out->older_than_ms, " ") &&
@@ -254,7 +228,7 @@ int st_archive_rule_set(strata *s, const strata_archive_rule *rule, bool drops_v
     if (st_lib_need_lasting(s, "archive") != STRATA_OK)
         return STRATA_DENIED;
 
-    enum st_code code = rule->on ? st_log_raise_format(&s->log) : ST_OK;
+    enum st_code code = rule->on ? st_log_allow_snapshots(&s->log) : ST_OK;
     if (code == ST_OK && (code = st_log_lock(&s->log)) == ST_OK)
         code = rule_store(s, rule, drops_versions ? VERSIONS_MARK : "");
     st_log_unlock(&s->log);
@@ -275,7 +249,7 @@ bool st_archive_default_is_wanted(strata *s)
 int st_archive_default_add(strata *s)
 {
     const strata_archive_rule rule = {.on = true, .older_than_ms = ST_ARCHIVE_AGE_MS_DEFAULT};
-    enum st_code code = st_log_raise_format(&s->log);
+    enum st_code code = st_log_allow_snapshots(&s->log);
     if (code == ST_OK)
         code = st_log_lock(&s->log);
     if (code == ST_OK && !has_rule_file(s))

@@ -19,7 +19,7 @@ static int drop_entries(strata *s, uint64_t before_ms, uint64_t *count)
 {
     struct st_log *log = &s->log;
     struct st_ledger *scratch = NULL;
-    if (st_log_raise_format(log) != ST_OK ||
+    if (st_log_allow_snapshots(log) != ST_OK ||
         st_ledger_open(&scratch, log->env, log->alloc, log->dir, true, log->what, log->wait_ms,
                        &log->fault) != ST_OK)
         return st_lib_fault(s, &log->fault);

@@ -93,7 +93,7 @@ static const struct st_local_row in_views[] = {
      "Where Git was at the last update, its index, the merge driver's last run, and a queue's last recorded commit."},
     {"new-folders unreceived guessed", ST_COPY, ST_NO_TEXT,
      "Folders that wait until they are quiet; shared files that a directory lacks; files that a guess has changed."},
-    {"named-local erased-untold old-copies-named outside-*", ST_COPY, ST_NO_TEXT, "Which notices Strata has given, or still owes."},
+    {"named-local erased-untold outside-*", ST_COPY, ST_NO_TEXT, "Which notices Strata has given, or still owes."},
     {"skill-links-* openclaw-* ignored-names", ST_COPY, ST_NO_TEXT,
      "A client's links to skills; OpenClaw's key for a folder; a cache of what Git ignores."},
     {"edited lent ignored-by-*", ST_OMIT, ST_NO_TEXT, "In a linked worktree: whether it has edits, what it has inherited, and what commits leave out."},

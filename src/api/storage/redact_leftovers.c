@@ -4,7 +4,6 @@
 #include "api/storage/redact_internal.h"
 #include "base/os/this_process.h"
 #include "engine/core/ephemeral.h"
-#include "engine/core/version_rows.h"
 #include "engine/store/archive/archive.h"
 #include "engine/sync/sync.h"
 
@@ -90,7 +89,6 @@ static int tell_copies(struct st_sweep *w, const strata_redaction *how)
 {
     const strata_replica_info *copies = NULL;
     size_t count = 0;
-    const char *able_since = w->erasures.paths.n > 0 ? "0.9.0" : "0.4.0";
     int code = st_lib_begin(w->s);
     if (code == STRATA_OK)
         code = st_lib_end_with(w->s, st_lib_replicas(w->s, &copies, &count));
@@ -99,9 +97,7 @@ static int tell_copies(struct st_sweep *w, const strata_redaction *how)
             st_replica_is_ephemeral(strtoull(copies[i].id, NULL, 16)); /* see tell_jobs() */
         if (!copies[i].self && !is_jobs && !st_sweep_is_done_by(w, copies[i].id))
             tell(how, "copy", copies[i].name,
-                 st_version_is_older(st_str_of(copies[i].version), st_str_of(able_since))
-                     ? "its Strata cannot redact; update it, and run `strata redact` there"
-                     : "it redacts at its next sync, and has not confirmed that yet");
+                 "it redacts at its next sync, and has not confirmed that yet");
     }
     return code == STRATA_OK ? tell_readers(w, how, copies, count) : code;
 }

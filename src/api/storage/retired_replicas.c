@@ -68,8 +68,13 @@ static bool has_left(strata *s, const strata_replica_info *replica)
     return state.has_left || retired_ms >= replica->last_ms;
 }
 
-int st_replicas_need_release(strata *s, const char *release, const char *what)
+int st_replicas_check_erasing(strata *s, const char *what)
 {
+    /* An earlier release no longer receives anything then. */
+    if (st_format_is_current(s))
+        return STRATA_OK;
+
+    const char *release = "0.9.0";
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
     const strata_replica_info *replicas;
     size_t count = 0;
@@ -90,6 +95,6 @@ int st_replicas_need_release(strata *s, const char *release, const char *what)
     st_lib_fail(s, ST_CONFLICT, "these replicas run a Strata before %s, which cannot %s: %s",
                 release, what, names.p);
     return st_lib_hint(s,
-                       "nothing was changed; update them, write something there, and sync. If one "
-                       "is gone for good, run `strata sync --retire NAME`");
+                       "nothing was changed; upgrade them, and sync there and here. If one is gone "
+                       "for good, run `strata sync --retire NAME`");
 }

@@ -6,7 +6,6 @@
 #include "base/os/job_note.h"
 #include "engine/core/agent_address.h"
 #include "engine/core/stored_phrases.h"
-#include "engine/core/version_rows.h"
 
 #include <stdio.h>
 
@@ -48,23 +47,6 @@ static struct recipient recipient_of(const char *agent, const char *replica)
     return to;
 }
 
-/* A replica of an older version looks only for messages to a plain name. */
-static void warn_of_old_replica(strata *s, const char *replica)
-{
-    const strata_replica_info *replicas;
-    size_t count = 0;
-    if (st_lib_begin(s) != STRATA_OK)
-        return;
-    if (st_lib_replicas(s, &replicas, &count) != ST_OK)
-        count = 0;
-    for (size_t i = 0; i < count; i++)
-        if (strcmp(replicas[i].name, replica) == 0 &&
-            st_version_is_older(st_str_of(replicas[i].version), ST_STR("0.8.0")))
-            st_lib_notice(s, "update Strata on %s: that version shows no message for AGENT@%s",
-                          replica, replica);
-    st_lib_end(s);
-}
-
 static int find_recipient(strata *s, const char *given, bool known, struct recipient *out)
 {
     struct st_assignee to;
@@ -75,10 +57,8 @@ static int find_recipient(strata *s, const char *given, bool known, struct recip
     *out = recipient_of(to.agent, to.replica);
 
     int code = STRATA_OK;
-    if (to.replica[0] != '\0') {
-        warn_of_old_replica(s, to.replica);
-        code = known ? STRATA_OK : st_agent_check_replica(s, to.replica);
-    }
+    if (to.replica[0] != '\0' && !known)
+        code = st_agent_check_replica(s, to.replica);
     if (code == STRATA_OK && !known)
         code = st_agent_is_known(s, st_agent_address(to.agent).text, &known);
     if (code != STRATA_OK || known)

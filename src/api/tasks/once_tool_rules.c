@@ -311,10 +311,7 @@ int strata_once_tool_set(strata *s, const strata_once_tool *rule)
     char value[2 * STRATA_ONCE_TOOL_SIZE + 64];
     snprintf(value, sizeof value, "%d %" PRIu64 " %" PRIu64 " %s%s%s", rule->needs_approval,
              window_ms, report_ms, rule->tool, key_from[0] != '\0' ? " " : "", key_from);
-    code = write_rule(s, rule->tool, value);
-    if (code == STRATA_OK)
-        st_warn_of_old_copies(s, "0.5.0", "lets a listed tool run twice");
-    return code;
+    return write_rule(s, rule->tool, value);
 }
 
 int strata_once_tool_lift(strata *s, const char *tool)

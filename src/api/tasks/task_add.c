@@ -119,8 +119,6 @@ static int write_task(const struct st_task_draft *d, const struct dependencies *
 static void warn_about_rules(const struct st_task_draft *d, const char *id)
 {
     const char *agent = d->values[ST_TASK_FIELD_AGENT].p;
-    if (st_draft_needs_rules(d))
-        st_rules_warn_of_old_copies(d->s);
     if (agent != NULL && st_task_assigned(agent))
         st_rules_warn_if_unclaimed(d->s, id);
 }

@@ -86,14 +86,6 @@ int st_draft_by_name(struct st_task_draft *d, const strata_field_value *values, 
     return STRATA_OK;
 }
 
-bool st_draft_needs_rules(const struct st_task_draft *d)
-{
-    for (size_t i = 0; i < d->end; i++)
-        if (d->values[i].p != NULL && (st_task_fields[i].flags & STRATA_FIELD_RULE) != 0)
-            return true;
-    return st_draft_sets(d, ST_TASK_FIELD_GROUP);
-}
-
 /* --- checking --------------------------------------------------------------------------------- */
 
 static bool names_task(const struct st_task_draft *d, size_t field)

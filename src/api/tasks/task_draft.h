@@ -38,8 +38,6 @@ static inline bool st_draft_sets(const struct st_task_draft *d, enum st_field_id
 {
     return d->values[field].n > 0;
 }
-/* Whether it uses what versions before 0.3.0 ignore: groups and rules. */
-bool st_draft_needs_rules(const struct st_task_draft *d);
 
 /* Whether it names a task that st_draft_find_tasks() has to find. */
 bool st_draft_names_tasks(const struct st_task_draft *d);

@@ -385,10 +385,7 @@ int strata_pause_begin(strata *s, const strata_pause *pause)
     st_buf_printf(&value, "until %s\nby %s %s\n%s", until,
                   pause->person != NULL ? "person" : "agent",
                   pause->person != NULL ? pause->person : s->agent, reason.p);
-    code = value.failed ? st_lib_no_memory(s) : write_change(s, &c, st_buf_str(&value));
-    if (code == STRATA_OK && pause->worker == NULL)
-        st_warn_of_old_copies(s, "0.5.0", "ignores pauses");
-    return code;
+    return value.failed ? st_lib_no_memory(s) : write_change(s, &c, st_buf_str(&value));
 }
 
 int strata_pause_end(strata *s, const strata_pause *pause, bool *ended)

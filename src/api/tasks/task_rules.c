@@ -180,11 +180,6 @@ void st_draft_rules(struct st_task_draft *d, const strata_rules *change)
     }
 }
 
-void st_rules_warn_of_old_copies(strata *s)
-{
-    st_warn_of_old_copies(s, "0.3.0", "ignores groups, reviews and limits");
-}
-
 void st_rules_warn_if_unclaimed(strata *s, const char *id)
 {
     struct st_task_now now;
@@ -225,10 +220,7 @@ static int write_rules(struct st_task_draft *d, const char *channel)
     if (code != STRATA_OK || r.op_count == 0)
         return code;
 
-    code = st_lib_append(s, &r, NULL, NULL, ST_APPEND_UNGUARDED);
-    if (code == STRATA_OK)
-        st_rules_warn_of_old_copies(s);
-    return code;
+    return st_lib_append(s, &r, NULL, NULL, ST_APPEND_UNGUARDED);
 }
 
 int strata_rules_set(strata *s, const char *channel, const strata_rules *change)

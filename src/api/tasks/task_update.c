@@ -360,8 +360,6 @@ static void warn_about_rules(strata *s, const struct task_update *u)
     const char *agent = d->values[ST_TASK_FIELD_AGENT].p;
     if (st_draft_has(d, ST_TASK_FIELD_TIMEOUT_MS) || (agent != NULL && st_task_assigned(agent)))
         st_rules_warn_if_unclaimed(s, u->entity);
-    if (st_draft_needs_rules(d))
-        st_rules_warn_of_old_copies(s);
 }
 
 /* The steps that follow from the record. */

@@ -341,7 +341,6 @@ static inline bool st_task_last_attempt(const strata_rules *r, uint64_t retries)
 {
     return retries + 1 >= (r->attempts != 0 ? r->attempts : STRATA_TASK_RETRIES);
 }
-void st_rules_warn_of_old_copies(strata *s);
 /* Warns if the task is for agent@copy, and has a limit that needs a claim. */
 void st_rules_warn_if_unclaimed(strata *s, const char *id);
 

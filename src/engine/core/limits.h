@@ -28,8 +28,7 @@
  * byte of it is escaped as \u00XX (6 bytes each), with room for the rest. Bytes. */
 #define ST_LINE_SIZE_MAX (512 * 1024)
 
-/* Entries of one "seen" operation, as releases up to 0.4.0 read it. Without folds (logical_clocks.h), that is
- * also the number of writers that a workspace can have. */
+/* Entries of one "seen" operation. Folds (logical_clocks.h) keep a context below that. */
 #define ST_SEEN_MAX 4096
 
 /* Writers that a workspace with folds can have. The head of a snapshot has a line for each, and must

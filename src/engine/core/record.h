@@ -24,8 +24,7 @@
  * size of the original. It begins with {"was":"<for><r><e><p>-<c>", in place of these five fields, and
  * spaces may follow its operations. If <for> is 0, the next record names the line's own checksum.
  *
- * Each line of a *fold* (logical_clocks.h) has `"fold":true` before "o". So releases up to 0.4.0, which would
- * misread every context that names the fold, ask for an update.
+ * Each line of a *fold* (logical_clocks.h) has `"fold":true` before "o".
  *
  * Operations (keys in this order; [..] optional):
  *   {"op":"set","e":E,"a":A,"v":TEXT|"l":ENTITY[,"at":["<dot>",..]][,"read":"<dot>"]}
@@ -36,7 +35,7 @@
  *   {"op":"beat","s":STATUS}
  *   {"op":"seen","v":{"<32 hex>":COUNTER,..}}
  *   {"op":"ack","d":"<dot>"}
- *   {"op":"version","v":VERSION}
+ *   {"op":"version","v":VERSION[,"format":5]}                            (version_rows.h)
  *   {"op":"edit","e":E[,"at":PLACE[,"id":RUN],"v":TEXT][,"cut":LINES][,"unseen":"<dot>"]}
  *                                                                         (tracked_text.h)
  *   {"op":"save","at":["<dot>",..],"v":TEXT}                              (save_header.h)
@@ -63,6 +62,12 @@
 
 #include "base/pure/error.h"
 #include "engine/core/logical_clocks.h"
+
+/* The format number of this release, and the first release that has it. docs/internals/format.md says when it
+ * rises. Formats 1 to 4 give records the same meaning, so a field for a format number has 0 for all of them. */
+#define ST_FORMAT_NUMBER  5
+#define ST_FORMAT_RELEASE "0.12.0"
+#define ST_FORMAT_FIELD   ",\"format\":5"
 
 enum st_op_kind {
     ST_OP_UNKNOWN = 0,
@@ -98,6 +103,7 @@ struct st_op {
     /* Only before an append. If i > 0, the log fills the entity, or the value, with the name of the
      * record's i-th new number. These fields are not part of the line. */
     uint32_t new_entity, new_value;
+    uint32_t format;         /* version: the format number of the writer's workspace */
     struct st_str entity;    /* set, unset, add, remove, edit; count: the counter's name */
     struct st_str attribute; /* set, unset, add, remove */
     enum st_value_kind value_kind;
@@ -129,7 +135,7 @@ struct st_record {
     size_t op_count;
     uint64_t checksum;   /* as found in the line; set by decode and seal */
     uint64_t stands_for; /* of a stand-in or a rewritten record; else 0 */
-    bool rewritten;      /* versions before 0.4.0 ask for an update at such a line */
+    bool rewritten;      /* by a redaction */
     uint32_t padding;    /* if rewritten: the spaces after the operations */
 };
 

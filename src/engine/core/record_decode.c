@@ -164,6 +164,16 @@ static bool take_edit(struct st_str *s, struct st_buf *text, struct st_op *op)
            (!st_take_text(s, ",\"unseen\":") || take_quoted_dot(s, &op->dot));
 }
 
+/* A later format does not decode, and so stops this release. */
+static bool take_version(struct st_str *s, struct st_buf *text, struct st_op *op)
+{
+    if (!take_field(s, ",\"v\":", text, &op->value))
+        return false;
+    if (st_take_text(s, ST_FORMAT_FIELD))
+        op->format = ST_FORMAT_NUMBER;
+    return true;
+}
+
 /* Starts after the name of the operation. */
 static bool take_fields(struct st_str *s, struct st_buf *text, struct st_op *op)
 {
@@ -183,7 +193,7 @@ static bool take_fields(struct st_str *s, struct st_buf *text, struct st_op *op)
     case ST_OP_ACK:
         return st_take_text(s, ",\"d\":") && take_quoted_dot(s, &op->dot);
     case ST_OP_VERSION:
-        return take_field(s, ",\"v\":", text, &op->value);
+        return take_version(s, text, op);
     case ST_OP_EDIT:
         return take_edit(s, text, op);
     case ST_OP_SAVE:

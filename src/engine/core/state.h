@@ -125,9 +125,6 @@ enum st_code st_state_init(struct st_state *s, const struct st_kv *kv,
                            const struct st_alloc *alloc);
 /* Completes `seen` of a loaded writer. */
 enum st_code st_state_load_context(struct st_state *s, struct st_writer w);
-/* How many writers the saved context of w lists. It reads only a few of its rows. */
-enum st_code st_state_context_count(const struct st_kv *kv, const struct st_alloc *alloc,
-                                    struct st_writer w, size_t *count);
 void st_state_release(struct st_state *s);
 
 /* NULL when nothing of this writer was applied. Lent. */

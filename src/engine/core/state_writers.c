@@ -235,33 +235,6 @@ enum st_code st_state_load_context(struct st_state *s, struct st_writer writer)
     return st_work_end(&work);
 }
 
-/* The parts have no gaps, so a binary search finds the last one. */
-enum st_code st_state_context_count(const struct st_kv *kv, const struct st_alloc *alloc,
-                                    struct st_writer w, size_t *count)
-{
-    struct st_work work;
-    st_work_begin(&work, kv, alloc);
-    *count = 0;
-
-    size_t low = 0, high = ST_WRITERS_MAX / CONTEXT_PART_SIZE;
-    for (size_t part = 0; low < high; part = low + (high - low) / 2) {
-        writer_key(&work, 'x', w);
-        st_row_add_u64(&work.key, part * CONTEXT_PART_SIZE);
-        if (!st_work_get(&work, &work.row)) {
-            high = part;
-            continue;
-        }
-        struct st_str row = st_buf_str(&work.row);
-        uint64_t dots = 0;
-        st_work_expect(&work, st_take_varint(&row, &dots));
-        *count = part * CONTEXT_PART_SIZE + (size_t)dots;
-        if (dots < CONTEXT_PART_SIZE)
-            break;
-        low = part + 1;
-    }
-    return st_work_end(&work);
-}
-
 /* --- the sums of replicas --------------------------------------------------------------------- */
 
 static void sum_add_writer(struct st_replica_sum *sum, const struct st_writer_state *w)

@@ -1,10 +1,11 @@
 /*
  * version_rows.h - which version of Strata writes for a replica.
  *
- * A version that does not know an operation keeps it and passes it on, but does not apply it, and
- * cannot report that. So each replica says which version it runs, and a newer replica warns of an
- * older one. The operation is {"op":"version","v":VERSION}. A replica's latest operation counts: by
- * epoch, then by counter. Version 0.1.0 does not write it.
+ * The operation is {"op":"version","v":VERSION}. A replica's latest operation counts: by epoch, then by
+ * counter. Version 0.1.0 does not write it.
+ *
+ * Once the workspace has format 5, the operation also names that. An earlier release cannot decode such a line.
+ * So it receives neither that record, nor any record that has it in its context.
  *
  * Row: 'v' replica (8 bytes) -> epoch, counter (8 bytes each), version.
  */

@@ -102,7 +102,8 @@ static enum st_code publish(struct st_publication *k)
     bool is_ephemeral = st_log_is_ephemeral(y->log);
     if (k->redacted || is_ephemeral)
         y->kept_from = y->generation;
-    struct st_manifest m = {id->workspace, id->replica, "", y->ledger_head, y->kept_from};
+    struct st_manifest m = {id->workspace,  id->replica,  "",
+                            y->ledger_head, y->kept_from, id->format != 0};
     snprintf(m.name, sizeof m.name, "%s", is_ephemeral ? ST_EPHEMERAL_NAME : id->name);
     st_manifest_format(&m, text);
     st_manifest_format(&y->mine.manifest, before);

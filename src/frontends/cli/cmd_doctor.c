@@ -25,7 +25,7 @@ static const struct cli_option opt_from_copy = {
 static const struct cli_option opt_give_up_ledger = {
     "--give-up-ledger", 0, NULL, "with --fix: move a ledger that stays damaged to quarantine", 0};
 static const struct cli_option opt_fold_epochs = {
-    "--fold-epochs", 0, NULL, "make room for more restarts and clones, and check nothing", 0};
+    "--fold-epochs", 0, NULL, "has no effect, since old epochs fold by themselves", 0};
 
 struct examination {
     struct cli *c;
@@ -308,10 +308,7 @@ static int fold_epochs(struct cli *c)
     if (c->json)
         return cli_pack(c, "{s:b}", "folded", true);
     if (!c->quiet)
-        (void)puts(
-            "there is room for more epochs: this replica folds old ones by itself from now on\n"
-            "other replicas follow when they sync, and need Strata 0.5.0 or later\n"
-            "if one of them already refuses writes, run this command there too");
+        (void)puts("nothing to do: old epochs fold by themselves");
     return 0;
 }
 
@@ -387,14 +384,10 @@ const struct cli_command cli_doctor_commands[] = {
      "them up, save a copy of the file, empty it, and run --fix again.\n\n"
      "A changed line of the ledger never counts. If it cannot be restored, give the ledger up, "
      "and then run `strata coordinator move --force`. After that, every unknown key is in "
-     "doubt.\n\n"
-     "Each restart of a machine and each new replica uses one of 4,096 epochs. --fold-epochs "
-     "raises that limit to 100,000, also if writes are already refused. It removes nothing. "
-     "Afterwards, each replica needs Strata 0.5.0 or later.",
+     "doubt.",
      {{"strata doctor", "check"}, {"strata doctor --fix", "check and repair"},
       {"strata doctor --fix --replaced east --with west", "after sed s/east/west/ on all files"},
-      {"strata doctor --fix --from ../backup", "restore lines from another replica"},
-      {"strata doctor --fold-epochs", "make room when epochs run low"}},
+      {"strata doctor --fix --from ../backup", "restore lines from another replica"}},
      cmd_doctor, 0},
     {0},
 };

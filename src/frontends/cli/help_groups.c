@@ -57,7 +57,7 @@ const struct cli_help_group cli_all_groups[] = {
     {"Look after the data",
      COMMANDS("doctor", "backup", "restore", "restored", "export", "archive", "archive auto",
               "archive list", "redact", "quarantine list", "quarantine show", "quarantine restore",
-              "quarantine dismiss")},
+              "quarantine dismiss", "format raise")},
     {"Steps for programs",
      COMMANDS("mcp", "hook", "prime", "beat", "agent register", "agent retire", "renew",
               "op begin", "op start", "op renew", "op report", "op refuse", "op abandon",

@@ -67,7 +67,7 @@ static void prepare(bool first)
     world_init(name);
     strata *s = world_open(name, NULL);
     if (!first)
-        assert_int_equal(st_log_raise_format(&s->log), ST_OK);
+        assert_int_equal(st_log_allow_snapshots(&s->log), ST_OK);
     world_set(s, "db", "url", "ann:" SECRET);
     world_set(s, "db", "port", "5432");
     expect_code(s, operate(s, "login", SECRET), STRATA_OP_RUN);

@@ -64,36 +64,6 @@ int st_tracked_check(struct st_tracked *t, const char *path, struct st_str text)
     return STRATA_OK;
 }
 
-/* The least time between two notices about old copies. */
-#define QUIET_MS (60u * 60 * 1000)
-
-/* A copy that runs version 0.1.0 keeps edits, but does not show them, and cannot say so. */
-static void name_old_copies(struct st_tracked *t)
-{
-    const char *names;
-    size_t count = 0;
-    struct st_fault fault;
-    struct st_pathname mark = st_path_in(t->s->files->home, "old-copies-named");
-    int64_t ago_ms = (st_clock_ns(ST_CLOCK_WALL) - st_file_mtime_ns(mark.text)) / 1000000;
-    if ((t->now.edits > 0 && ago_ms >= 0 && ago_ms < QUIET_MS) || st_lib_begin(t->s) != STRATA_OK)
-        return;
-    int code = st_old_copies(t->s, "0.2.0", &names, &count);
-    if (code == STRATA_OK && count > 0) {
-        (void)st_file_put(t->s->log.env, mark.text, st_str_of(names), false, &fault);
-        if (count == 1)
-            st_lib_notice(t->s,
-                          "copy %s runs an older Strata: update it, until then it does not see "
-                          "edits of %s",
-                          names, st_tracked_name(t));
-        else
-            st_lib_notice(t->s,
-                          "the copies %s run an older Strata: update them, until then they do not "
-                          "see edits of %s",
-                          names, st_tracked_name(t));
-    }
-    st_lib_end(t->s);
-}
-
 int st_tracked_append(struct st_tracked *t, const struct st_file_ops *ops)
 {
     const char *path = st_tracked_name(t);
@@ -125,10 +95,8 @@ int st_tracked_write_complete(struct st_tracked *t)
     int code = t->failed ? st_lib_no_memory(t->s) : st_tracked_append(t, &t->ops);
     st_file_ops_release(&t->ops);
     t->save = (struct st_save_header){0};
-    if (code == STRATA_OK) {
+    if (code == STRATA_OK)
         t->s->files->result.taken_in++;
-        name_old_copies(t);
-    }
     return code;
 }
 

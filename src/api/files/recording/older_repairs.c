@@ -1,4 +1,5 @@
-/* older_repairs.c - records a merge for an older release. See older_releases/repairs.c. */
+/* older_repairs.c - records the merge of a save from before 0.9.0, because an archive drops the context
+ * that it needs. See older_releases/repairs.h. */
 #include "api/files/recording/older_repairs.h"
 
 #include "api/files/recording/gate.h"
@@ -22,21 +23,19 @@ static enum st_code collect_repair(struct st_tracked *t)
 int st_older_merge_record(struct st_tracked *t)
 {
     bool is_due = t->merge.has_merged && !t->merge.is_recorded && !t->is_deleted;
-    if (!is_due || t->merge.is_full || st_tracked_is_current(t))
+    if (!is_due || !t->merge.has_older_head || t->merge.is_full || st_tracked_is_current(t))
         return STRATA_OK;
 
     int code = st_lib_begin(t->s);
     if (code != STRATA_OK)
         return code;
-    if (!st_older_merge_is_wanted(t))
-        return st_lib_end_with(t->s, ST_OK);
 
     const char *author = t->author;
     t->author = ST_REPAIR_AGENT;
     code = st_lib_end_with(t->s, collect_repair(t));
     t->author = author;
     if (code == STRATA_OK && st_tracked_has_changes(t)) {
-        ST_TRACE("merge: %s: recording a repair for an older release", st_tracked_name(t));
+        ST_TRACE("merge: %s: recording the merge of a save without parents", st_tracked_name(t));
         code = st_tracked_write_complete(t);
     }
     return code == STRATA_OK ? st_tracked_read(t) : code;

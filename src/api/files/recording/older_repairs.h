@@ -4,7 +4,7 @@
 
 #include "api/files/versions/tracked.h"
 
-/* Records that merge, if an older release needs it. Needs t->text, and may read it anew. Outside a read. */
+/* Records that merge, if one of its heads is such a save. Needs t->text, and may read it anew. Outside a read. */
 int st_older_merge_record(struct st_tracked *t);
 
 #endif

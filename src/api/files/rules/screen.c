@@ -14,22 +14,9 @@
 
 /* --- sending ---------------------------------------------------------------------------------- */
 
-static bool is_whole_json(const struct st_file_entry *e)
+bool st_entry_may_be_long_json(const struct st_file_entry *e)
 {
     return e->is_whole && st_name_is_json(e->path);
-}
-
-/* Before 0.9.0, a replica takes a pointer in JSON for the text: it writes it into the file, or adds lines to it. */
-bool st_entry_may_be_long_json(strata *s, const struct st_file_entry *e)
-{
-    if (!is_whole_json(e) || st_lib_begin(s) != STRATA_OK)
-        return false;
-
-    const char *names;
-    size_t count;
-    int code = st_old_copies(s, "0.9.0", &names, &count);
-    st_lib_end(s);
-    return code == STRATA_OK && count == 0;
 }
 
 static int refuse(struct st_tracked *t, struct st_str file, const struct st_found_secret *secret)
@@ -50,13 +37,13 @@ static int refuse(struct st_tracked *t, struct st_str file, const struct st_foun
         return st_lib_fail(t->s, ST_INVALID, "%s is a database; it was not recorded", path);
     case ST_REFUSAL_SIZE:
         return st_lib_fail(t->s, ST_LIMIT, "%s %s over %zu bytes long; it was not recorded", path,
-                           is_whole_json(t->e) ? "has a very long line, and is" : "is binary, and",
+                           st_entry_may_be_long_json(t->e) ? "has a very long line, and is"
+                                                           : "is binary, and",
                            ST_BINARY_SIZE_MAX);
     case ST_REFUSAL_LONG_LINE:
         return st_lib_fail(t->s, ST_LIMIT,
-                           "line %zu of %s is over %d bytes long; it was not recorded%s",
-                           st_bytes_long_line(file), path, ST_EDIT_SIZE_MAX,
-                           is_whole_json(t->e) ? ", because a replica runs an older Strata" : "");
+                           "line %zu of %s is over %d bytes long; it was not recorded",
+                           st_bytes_long_line(file), path, ST_EDIT_SIZE_MAX);
     default:
         st_lib_fail(t->s, ST_DENIED, "Strata leaves %s to OpenClaw's agent on this machine", path);
         return st_lib_hint(t->s,
@@ -102,8 +89,8 @@ static int hold_own_text(struct st_tracked *t, struct st_str file)
 int st_tracked_screen(struct st_tracked *t, struct st_str file)
 {
     bool allows_pointer = t->e->is_whole;
-    if (is_whole_json(t->e) && st_bytes_long_line(file) != 0)
-        allows_pointer = st_entry_may_be_long_json(t->s, t->e);
+    if (st_entry_may_be_long_json(t->e) && st_bytes_long_line(file) != 0)
+        allows_pointer = st_entry_may_be_long_json(t->e);
 
     unsigned facts = st_bytes_facts(t->e->path, file, allows_pointer);
     int code = st_own_memory_facts(t->s, t->e->path, &facts);

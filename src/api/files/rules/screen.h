@@ -7,7 +7,7 @@
 /* Each refusal is an error. */
 
 /* Whether the file is JSON that may be stored as a pointer. */
-bool st_entry_may_be_long_json(strata *s, const struct st_file_entry *e);
+bool st_entry_may_be_long_json(const struct st_file_entry *e);
 /* Refuses a text with a new secret. Sets t->refusal, or else t->is_screened. `shared` is the text
  * that it was made from. A whole text tells more than its changed lines do, such as the first line
  * of a private key. */

@@ -91,7 +91,7 @@ static bool entry_dirty(strata *s, unsigned flags, uint64_t boot_us, const struc
         return !st_entry_is_paused(s, e);
     if (e->file.unfinished_ms != 0)
         return true;
-    if (e->refusal == ST_REFUSAL_LONG_LINE && st_entry_may_be_long_json(s, e))
+    if (e->refusal == ST_REFUSAL_LONG_LINE && st_entry_may_be_long_json(e))
         return true;
 
     /* Only a refusal waits for a change. 0.7.0 notes none, so its stray bytes get a second look too. */

@@ -96,9 +96,8 @@ int st_tracked_start_from(struct st_tracked *t, struct st_str text, struct st_do
     if (code != STRATA_OK)
         return code;
 
-    /* An older release would take all that this replica had for the parents. */
     ST_AUTO(st_saves_release) struct st_saves h = st_saves_begin(t, t->now.edits);
-    if (!t->merge.has_older_head && !st_older_replica_exists(t->s))
+    if (!t->merge.has_older_head)
         *is_parent = start_from_shown(t, &h, text, base) || start_from_save(t, &h, text, base);
     return st_lib_end_with(t->s, h.code);
 }

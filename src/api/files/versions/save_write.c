@@ -27,9 +27,8 @@ bool st_others_may_drop(strata *s)
     const strata_replica_info *replicas;
     size_t count;
     bool has_others = st_lib_replicas(s, &replicas, &count) == ST_OK && count > 1;
-    bool may_drop = has_others && !st_older_replica_exists(s);
     st_lib_end(s);
-    return may_drop;
+    return has_others;
 }
 
 static bool changes_conflicts(const struct st_tracked *t)

@@ -34,7 +34,7 @@ enum st_code st_archiving_prepare(struct st_archiving *n)
     struct st_log *log = n->log;
     enum st_code code = st_gzip_check(log);
     if (code == ST_OK)
-        code = st_log_raise_format(log);
+        code = st_log_allow_snapshots(log);
     if (code == ST_OK)
         code = st_dir_create(log, st_path_in(log->dir, ST_SNAPSHOT_DIR).text);
     if (code == ST_OK)

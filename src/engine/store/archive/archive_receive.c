@@ -89,16 +89,29 @@ static enum st_code check_forks(struct st_archiving *n, const struct st_state *s
                           "rollback, run `strata restored` and try again; otherwise, " HINT_SAVE);
 }
 
+static enum st_code note_format(void *has_raised_format, enum st_snapshot_line kind,
+                                const struct st_record *r)
+{
+    for (size_t i = 0; kind == ST_SNAPSHOT_RECORD && i < r->op_count; i++)
+        *(bool *)has_raised_format |= r->ops[i].format != 0;
+    return ST_OK;
+}
+
 /* Also verifies each line of the snapshot. */
 static enum st_code check_fit(struct st_archiving *n)
 {
     const struct st_state *state;
     if (st_index_state(n->cut, &state) != ST_OK)
         return st_fail(&n->log->fault, ST_NO_MEMORY, "out of memory");
-    enum st_code code = st_snapshot_each(n->log, n->other->path.text, NULL, NULL);
+
+    bool has_raised_format = false;
+    enum st_code code =
+        st_snapshot_each(n->log, n->other->path.text, note_format, &has_raised_format);
     if (code == ST_OK)
         code = check_forks(n, state);
-    return code == ST_OK ? st_folds_admit(n->log, &state->applied, &n->other->head.covers) : code;
+    if (code == ST_OK)
+        code = st_folds_admit(n->log, &state->applied, &n->other->head.covers);
+    return code == ST_OK && has_raised_format ? st_log_raise_format(n->log) : code;
 }
 
 /* --- merging ---------------------------------------------------------------------------------- */
@@ -168,7 +181,7 @@ static enum st_code drop_unnamed(struct st_log *log)
     ST_AUTO(st_snapshot_release) struct st_snapshot current = {0};
     uint64_t newest;
     enum st_code code = st_identity_refresh(log);
-    if (code != ST_OK || !log->identity.raised_format ||
+    if (code != ST_OK || !log->identity.allows_snapshots ||
         !st_snapshot_find(log->env, log->dir, UINT64_MAX, &newest))
         return code;
     code = st_snapshot_current(log, &current);

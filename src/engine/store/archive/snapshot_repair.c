@@ -60,7 +60,7 @@ enum st_code st_snapshots_check(const struct st_env *env, const char *dir, bool 
         return ST_OK;
     enum st_code code = fix ? st_log_open_locked(&log, env, st_alloc_libc(), dir, "strata doctor")
                             : st_log_open(&log, env, st_alloc_libc(), dir, true, "strata doctor");
-    while (code == ST_OK && log.identity.raised_format && at > oldest) {
+    while (code == ST_OK && log.identity.allows_snapshots && at > oldest) {
         if (!st_snapshot_find(env, dir, at - 1, &at))
             at = oldest;
         code = check_one(&log, at, fix, out);

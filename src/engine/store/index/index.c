@@ -155,7 +155,7 @@ enum st_code st_index_write_begin(struct st_index *x, uint64_t wait_ms)
  * error here does not fail the commit. */
 static void checkpoint(struct st_index *x)
 {
-    bool in_cluster = x->machine.apply != NULL && x->log->identity.raised_format;
+    bool in_cluster = x->machine.apply != NULL && x->log->identity.is_shared_ledger;
     if (x->wal_pages <= (in_cluster ? WAL_PAGES_CLUSTER_MAX : WAL_PAGES_MAX))
         return;
     sqlite3_busy_timeout(x->sql.db, 0);

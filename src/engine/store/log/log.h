@@ -106,7 +106,7 @@ struct st_page {
     uint32_t sleepers; /* used by version 0.1.0 only */
     struct st_tail tail[2];
     struct st_holder holders[ST_LOCK_KINDS];
-    uint32_t closing;   /* format 2: the open segment takes no more records; 0.1.0 uses it too */
+    uint32_t closing;   /* the open segment takes no more records; only with allows_snapshots */
     uint32_t boot_time; /* atomic: when the kernel started (log_boot.c); 0: not known */
 };
 
@@ -120,12 +120,12 @@ struct st_identity {
     char name[64 + 1]; /* the replica's name for people, as an agent name */
     char reason[32];   /* for this epoch: init, join, boot, copy, dead, doubt, repair, upgrade */
     char number_suffix[ST_SUFFIX_SIZE_MAX + 1]; /* of numbers made here; "": the founding replica */
-    /* Format 2: releases before 0.4.0 ask for an update. Records may then be archived or redacted.
-     * A ledger has it while it is in a cluster. */
-    bool raised_format;
-    /* Formats 3 and 4 are 1 and 2 with this: contexts may name folds (log_epoch_folding.h). Releases before
-     * 0.5.0 ask for an update. */
-    bool folds;
+    /* Of the workspace: ST_FORMAT_NUMBER, or 0. A ledger's log always has 0. */
+    uint32_t format;
+    union {
+        bool allows_snapshots; /* of records: they may be archived or redacted */
+        bool is_shared_ledger; /* of a ledger: it is in a cluster, or on a Git remote */
+    };
 };
 
 /* The context of a log of ours up to one of its tails. */
@@ -180,7 +180,7 @@ struct st_log {
 };
 
 /* Creates the directories and the identity in an existing, empty state directory and begins the
- * first epoch. `identity` gives workspace (0: a new one), name, and "join" as reason when it is
+ * first epoch. `identity` gives workspace (0: a new one), name, format, and "join" as reason when it is
  * another replica of an existing workspace; the rest is filled in. */
 enum st_code st_log_create(const struct st_env *env, const struct st_alloc *alloc, const char *dir,
                            struct st_identity *identity, struct st_fault *fault);
@@ -253,12 +253,13 @@ void st_log_drop(struct st_log *log, enum st_lock_kind kind);
 /* Begins a new epoch for the caller's own reason ("doubt", ...); takes the append lock itself. */
 enum st_code st_log_renew(struct st_log *log, const char *reason);
 
-/* Sets identity.raised_format. If that is new, an epoch begins, so running processes notice it. */
+/* Each sets its field of the identity. If that is new, an epoch begins, so running processes notice it. */
+enum st_code st_log_allow_snapshots(struct st_log *log);
 enum st_code st_log_raise_format(struct st_log *log);
-/* Begins a new segment now. The append lock is held, and the format was raised. */
+/* Begins a new segment now. The append lock is held, and snapshots are allowed. */
 enum st_code st_log_close_segment(struct st_log *log);
 
-/* Lets an empty replica join another workspace. */
+/* Lets an empty replica join another workspace. That may have an earlier format, so the replica forgets its own. */
 enum st_code st_log_set_workspace(struct st_log *log, uint64_t workspace);
 
 /* --- reading ---------------------------------------------------------------------------------- */

@@ -172,7 +172,7 @@ static enum st_code segment_end(struct st_log *log, const struct st_tail *tail)
 /* The flag is in the page, so the next process finishes what a killed one began. */
 static bool is_closing(const struct st_log *log)
 {
-    return log->identity.raised_format && st_atomic_load(&log->page->closing) != 0;
+    return log->identity.allows_snapshots && st_atomic_load(&log->page->closing) != 0;
 }
 
 /* The tail's segment is full, or there is none yet: closes it and begins the next. */
@@ -216,7 +216,7 @@ enum st_code st_segment_ready(struct st_log *log, struct st_tail *tail)
 enum st_code st_log_close_segment(struct st_log *log)
 {
     struct st_tail tail;
-    ST_ASSERT(log->identity.raised_format);
+    ST_ASSERT(log->identity.allows_snapshots);
     st_atomic_store(&log->page->closing, 1u);
     enum st_code code = st_segment_ready(log, &tail);
     return code == ST_OK ? st_flush_all(log) : code;
@@ -229,6 +229,12 @@ enum st_code st_log_append(struct st_log *log, struct st_record *r, struct st_hl
 
     struct st_tail tail;
     enum st_code code = st_segment_ready(log, &tail);
+
+    /* The format may have risen since the caller has made the record. */
+    struct st_op *last = r->op_count > 0 ? &r->ops[r->op_count - 1] : NULL;
+    if (last != NULL && last->kind == ST_OP_VERSION)
+        last->format = log->identity.format;
+
     if (code == ST_OK)
         code = record_write(log, &tail, r, observed);
     if (code != ST_OK)

@@ -209,7 +209,7 @@ static enum st_code epoch_next(struct st_log *log, const char *reason, struct ol
 {
     st_folds_expand_readable(log, &old->context);
     bool has_last_ordinal = st_epoch_ordinal(id->epoch) == UINT16_MAX;
-    if (old->context.count >= st_epochs_max(id->folds) || has_last_ordinal)
+    if (old->context.count >= ST_FOLDED_EPOCHS_MAX || has_last_ordinal)
         return st_epochs_used_up(log);
     enum st_code code = st_epoch_advance(log, &id->epoch);
     if (code == ST_OK)
@@ -379,20 +379,49 @@ enum st_code st_log_renew(struct st_log *log, const char *reason)
     return code;
 }
 
-enum st_code st_log_raise_format(struct st_log *log)
+enum st_code st_log_allow_snapshots(struct st_log *log)
 {
     enum st_code code = st_log_lock(log);
-    if (code == ST_OK && !log->identity.raised_format) {
+    if (code == ST_OK && !log->identity.allows_snapshots) {
         /* A restore of an earlier backup leaves the later snapshots, which no longer count. */
         struct st_pathname from = st_path_in(log->dir, ST_SNAPSHOT_DIR);
         struct st_pathname to =
             st_path_in(log->dir, "quarantine/.%016" PRIx64 "-snapshot", log->identity.epoch);
         int r = log->env->rename(log->env->ctx, from.text, to.text);
-        log->identity.raised_format = true;
+        log->identity.allows_snapshots = true;
         code = r >= 0 || r == -ENOENT ? st_epoch_begin(log, "upgrade")
                                       : st_io(log, r, "move aside", from.text);
-        log->identity.raised_format = code == ST_OK;
+        log->identity.allows_snapshots = code == ST_OK;
         log->began_epoch = false; /* it needs no notice */
+    }
+    st_log_unlock(log);
+    return code;
+}
+
+static enum st_code raise_locked(struct st_log *log)
+{
+    log->identity.format = ST_FORMAT_NUMBER;
+
+    /* Each replica that joins comes here while it is empty, and need not spend an epoch on that. */
+    if (st_page_tail(log->page).counter == 0)
+        return st_identity_store(log, &log->identity);
+
+    bool had_notice = log->began_epoch;
+    enum st_code code = st_epoch_begin(log, "upgrade");
+    log->began_epoch = had_notice;
+    return code;
+}
+
+enum st_code st_log_raise_format(struct st_log *log)
+{
+    if (log->identity.format != 0)
+        return ST_OK;
+
+    enum st_code code = st_log_lock(log);
+    if (code == ST_OK && log->identity.format == 0) {
+        code = raise_locked(log);
+        if (code != ST_OK)
+            log->identity.format = 0;
     }
     st_log_unlock(log);
     return code;
@@ -405,6 +434,7 @@ enum st_code st_log_set_workspace(struct st_log *log, uint64_t workspace)
         return code;
     struct st_identity id = log->identity;
     id.workspace = workspace;
+    id.format = 0;
     st_suffix_renew(&id);
     code = st_identity_store(log, &id);
     if (code == ST_OK)

@@ -18,43 +18,16 @@
 #define ST_RECENT_EPOCHS ST_FORK_LOGS_MAX
 #endif
 
-size_t st_epochs_max(bool folds)
-{
-    return folds ? ST_FOLDED_EPOCHS_MAX : ST_EPOCHS_MAX;
-}
-
 enum st_code st_folds_refuse(struct st_log *log, enum st_code code, const char *outcome)
 {
-    bool folds = log->identity.folds;
     st_fail(&log->fault, code,
-            "this workspace has reached its limit of %zu epochs (restarts and new replicas); it "
+            "this workspace has reached its limit of %d epochs (restarts and new replicas); it "
             "can still be read",
-            st_epochs_max(folds));
-    if (!folds)
-        return st_hint(&log->fault,
-                       "%s; `strata doctor --fold-epochs` makes room, and keeps everything",
-                       outcome);
+            ST_FOLDED_EPOCHS_MAX);
     return st_hint(&log->fault,
                    "%s; an operator can move facts and tasks to a new workspace with `strata "
                    "export` and `strata import`",
                    outcome);
-}
-
-size_t st_epochs_without_folds(struct st_log *log, const char *dir, size_t least)
-{
-    struct st_fault before = log->fault;
-    struct st_identity id;
-    bool readable = st_identity_read(log, dir, &id) == ST_OK;
-    log->fault = before;
-    if (!readable || id.folds || st_epoch_ordinal(id.epoch) <= least)
-        return 0;
-
-    struct st_writer *writers = NULL;
-    size_t count = 0;
-    if (st_log_writers(log->env, log->alloc, dir, &writers, &count) != ST_OK)
-        return 0;
-    st_alloc_free(log->alloc, writers);
-    return count;
 }
 
 /* --- reading folds ---------------------------------------------------------------------------- */
@@ -264,8 +237,6 @@ enum st_code st_folds_shorten(struct st_log *log, const struct st_identity *id, 
 {
     struct st_writer own = {id->replica, id->epoch};
     st_folds_drop_implied(log, own, v);
-    if (!id->folds)
-        return ST_OK;
 
     ST_AUTO(st_vector_release) struct st_vector old = {.alloc = log->alloc};
     for (size_t i = 0; i < v->count; i++)
@@ -284,35 +255,16 @@ enum st_code st_folds_shorten(struct st_log *log, const struct st_identity *id, 
     return code;
 }
 
-/* --- the format ------------------------------------------------------------------------------- */
-
-enum st_code st_folds_allow(struct st_log *log)
-{
-    enum st_code code = st_log_lock(log);
-    if (code == ST_OK && !log->identity.folds) {
-        log->identity.folds = true;
-        code = st_epoch_begin(log, "upgrade");
-        log->identity.folds = code == ST_OK;
-        log->began_epoch = false; /* it needs no notice */
-    }
-    st_log_unlock(log);
-    return code;
-}
+/* --- the limit -------------------------------------------------------------------------------- */
 
 enum st_code st_folds_admit(struct st_log *log, const struct st_vector *context,
                             const struct st_vector *news)
 {
-    enum st_code code = ST_OK;
-    if (!log->identity.folds && st_vector_names_fold(news))
-        code = st_folds_allow(log);
-    if (code != ST_OK)
-        return code;
-
     size_t count = context->count + (st_vector_get(context, st_log_writer(log)) == 0);
     for (size_t i = 0; i < news->count; i++)
         count += st_vector_get(context, news->entries[i].writer) == 0;
 
-    /* With folds, the records of copies that have used the last epochs at the same time still fit. */
-    size_t room = log->identity.folds ? ST_WRITERS_MAX - ST_SEEN_MAX : ST_EPOCHS_MAX;
+    /* The records of replicas that have used the last epochs at the same time still fit. */
+    size_t room = ST_WRITERS_MAX - ST_SEEN_MAX;
     return count <= room ? ST_OK : st_folds_refuse(log, ST_LIMIT, "nothing was received");
 }

@@ -8,7 +8,6 @@
  * its meaning. So any copies may fold at any time, without agreement.
  *
  * A fold is on disk before a record names it. If a process dies between the two, the fold is unused.
- * The identity allows folds before a record names one, so older releases never read such a context.
  *
  * Contexts that come from st_context_read() or from a record are *short*. Those from
  * st_log_context() are *expanded*: they list the folds, and also all that these name.
@@ -18,9 +17,7 @@
 
 #include "engine/store/log/log.h"
 
-/* How many epochs all copies of a workspace can have together. */
-size_t st_epochs_max(bool folds);
-/* Fails with `code`, because that limit is reached. `outcome` begins the hint. */
+/* Fails with `code`, because ST_FOLDED_EPOCHS_MAX is reached. `outcome` begins the hint. */
 enum st_code st_folds_refuse(struct st_log *log, enum st_code code, const char *outcome);
 
 /* Adds all that the folds in *v name. ST_DAMAGED: neither a log nor a snapshot has one of them. */
@@ -36,24 +33,13 @@ enum st_code st_folds_context_of_record(struct st_log *log, struct st_dot dot, s
 
 /* Removes the entries that the folds in *v name. `own` is going to write *v. */
 void st_folds_drop_implied(struct st_log *log, struct st_writer own, struct st_vector *v);
-/* The same. If *v is still long, and `id` allows it, replaces most of it by new folds. The append lock
+/* The same. If *v is still long, replaces most of it by new folds. The append lock
  * is held. This may close the open segment. */
 enum st_code st_folds_shorten(struct st_log *log, const struct st_identity *id,
                               struct st_vector *v);
 
-/* Sets identity.folds. If that is new, an epoch begins, so running processes notice it. */
-enum st_code st_folds_allow(struct st_log *log);
-/* Prepares a copy that has `context` to name `news`, both expanded. If they bring a fold, this allows
- * folds. ST_LIMIT: they bring too many epochs. */
+/* Whether a replica that has `context` can name `news`, both expanded. ST_LIMIT: they bring too many epochs. */
 enum st_code st_folds_admit(struct st_log *log, const struct st_vector *context,
                             const struct st_vector *news);
-
-/* If the log in `dir` allows no folds, and may have more than `least` epochs, counts them. Otherwise
- * returns 0. For the ledger, which has one replica and no snapshot. */
-size_t st_epochs_without_folds(struct st_log *log, const char *dir, size_t least);
-
-/* Opens the log in `dir`, and allows folds there, also if it has no free epoch. */
-enum st_code st_log_fold(const struct st_env *env, const struct st_alloc *alloc, const char *dir,
-                         const char *what, struct st_fault *fault);
 
 #endif

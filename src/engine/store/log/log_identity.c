@@ -2,9 +2,11 @@
  * log_identity.c - the identity file, and the fingerprint.
  *
  * The identity file is one line of JSON with the fields of struct st_identity in this order:
- *   {"format":1,"workspace":"<16 hex>","replica":"<16 hex>","epoch":"<16 hex>",
+ *   {"format":5,"snapshots":0,"workspace":"<16 hex>","replica":"<16 hex>","epoch":"<16 hex>",
  *    "boot":"<32 hex>","inode":N,"birth":N,"fs":"<16 hex>","page_inode":N,"page_birth":N,
  *    "name":"...","reason":"..."[,"number_suffix":"..."]}
+ *
+ * Formats 1 to 4 have no "snapshots"; there, an even number says the same.
  *
  * Text tools reach this file too, and no command works without it. So we read the values by their
  * order, and ignore the keys, white space, and text around the object.
@@ -20,7 +22,6 @@
 #include <stdlib.h>
 
 #define IDENTITY_SIZE_MAX 1024
-#define FORMAT_MAX        4
 /* A replaced number changes a few of a writer's 32 digits. Two epochs differ in 12 random ones. */
 #define CHANGED_DIGITS_MAX 6
 
@@ -29,25 +30,44 @@
 #define TEXT(pattern) " ," KEY "\"%" pattern "\""
 #define HEX           TEXT("16[0-9a-f]")
 
+/* Returns the text after these fields, or NULL. */
+static const char *take_format(const char *text, struct st_identity *id)
+{
+    char format[2], snapshots[2];
+    int end = 0;
+    if (text == NULL || sscanf(text, "{" KEY "%1[1-5]%n", format, &end) != 1)
+        return NULL;
+
+    text += end;
+    if (format[0] - '0' < ST_FORMAT_NUMBER) {
+        id->allows_snapshots = format[0] == '2' || format[0] == '4';
+        return text;
+    }
+
+    if (sscanf(text, " ," KEY "%1[01]%n", snapshots, &end) != 1)
+        return NULL;
+    id->format = ST_FORMAT_NUMBER;
+    id->allows_snapshots = snapshots[0] == '1';
+    return text + end;
+}
+
 static bool identity_parse(const char *text, struct st_identity *id)
 {
-    char hex[4][17] = {""}, boot[33], format[2];
+    char hex[4][17] = {""}, boot[33];
     int end = 0;
     memset(id, 0, sizeof *id);
-    text = strrchr(text, '{');
+    text = take_format(strrchr(text, '{'), id);
     if (text == NULL)
         return false;
     /* clang-format off */
     int fields = sscanf(text,
-        "{" KEY "%1[1-4]" HEX HEX HEX TEXT("32[0-9a-f]") NUMBER NUMBER HEX NUMBER NUMBER
+        HEX HEX HEX TEXT("32[0-9a-f]") NUMBER NUMBER HEX NUMBER NUMBER
         TEXT("64[A-Za-z0-9._-]") TEXT("31[A-Za-z0-9._-]") " %n" TEXT("71[A-Za-z0-9._-]") " %n",
-        format, hex[0], hex[1], hex[2], boot, &id->inode, &id->birth_ns, hex[3], &id->page_inode,
+        hex[0], hex[1], hex[2], boot, &id->inode, &id->birth_ns, hex[3], &id->page_inode,
         &id->page_birth_ns, id->name, id->reason, &end, id->number_suffix, &end);
     /* clang-format on */
-    if (fields < 12 || text[end] != '}' || strlen(boot) != 32)
+    if (fields < 11 || text[end] != '}' || strlen(boot) != 32)
         return false;
-    id->raised_format = format[0] == '2' || format[0] == '4';
-    id->folds = format[0] >= '3';
     for (size_t i = 0; i < 16; i++)
         id->boot_id[i] = (uint8_t)strtoul((char[]){boot[2 * i], boot[2 * i + 1], '\0'}, NULL, 16);
     return st_parse_hex64(hex[0], &id->workspace) && st_parse_hex64(hex[1], &id->replica) &&
@@ -66,7 +86,7 @@ enum st_code st_identity_read(struct st_log *log, const char *dir, struct st_ide
     }
     if (r < 0)
         return st_io(log, r, "read", path.text);
-    if (strncmp(text, "{\"format\":", 10) == 0 && strtoul(text + 10, NULL, 10) > FORMAT_MAX)
+    if (strncmp(text, "{\"format\":", 10) == 0 && strtoul(text + 10, NULL, 10) > ST_FORMAT_NUMBER)
         return st_made_by_newer(&log->fault, "the state", path.text);
     struct st_identity id;
     if (!identity_parse(text, &id)) {
@@ -101,15 +121,20 @@ enum st_code st_log_replace(struct st_log *log, const char *name, const char *te
 enum st_code st_log_describe(const struct st_env *env, const char *dir,
                              const struct st_identity *id, struct st_fault *fault)
 {
-    char text[IDENTITY_SIZE_MAX], boot[33];
-    int format = 1 + id->raised_format + 2 * id->folds;
+    char text[IDENTITY_SIZE_MAX], boot[33], format[32];
+    if (id->format != 0)
+        snprintf(format, sizeof format, "%" PRIu32 ",\"snapshots\":%d", id->format,
+                 id->allows_snapshots);
+    else
+        snprintf(format, sizeof format, "%d", id->allows_snapshots ? 4 : 3);
+
     bool has_suffix = id->number_suffix[0] != '\0';
     const char *before_suffix = has_suffix ? ",\"number_suffix\":\"" : "";
     const char *after_suffix = has_suffix ? "\"" : "";
     for (size_t i = 0; i < 16; i++)
         snprintf(boot + i * 2, 3, "%02x", id->boot_id[i]);
     int n = snprintf(text, sizeof text,
-                     "{\"format\":%d,\"workspace\":\"%016" PRIx64 "\",\"replica\":\"%016" PRIx64
+                     "{\"format\":%s,\"workspace\":\"%016" PRIx64 "\",\"replica\":\"%016" PRIx64
                      "\",\"epoch\":\"%016" PRIx64 "\",\"boot\":\"%s\",\"inode\":%" PRIu64
                      ",\"birth\":%" PRIu64 ",\"fs\":\"%016" PRIx64 "\",\"page_inode\":%" PRIu64
                      ",\"page_birth\":%" PRIu64 ",\"name\":\"%s\",\"reason\":\"%s\"%s%s%s}\n",

@@ -131,7 +131,8 @@ static enum st_code create_locked(struct st_log *log, struct st_identity *identi
         code = st_lock_open(log, ST_LOCK_RECEIVE);
     if (code != ST_OK)
         return code;
-    log->identity = (struct st_identity){.workspace = identity->workspace};
+    log->identity =
+        (struct st_identity){.workspace = identity->workspace, .format = identity->format};
     snprintf(log->identity.name, sizeof log->identity.name, "%s", identity->name);
     if (st_replica_is_ephemeral(identity->replica))
         log->identity.replica = identity->replica;
@@ -198,36 +199,6 @@ void st_identity_repair(const struct st_env *env, const struct st_alloc *alloc, 
         take_first(&log) == ST_OK && st_identity_undo(&log, replacements) == ST_OK)
         (void)st_identity_load_checked(&log);
     st_log_close(&log);
-}
-
-/* No process can write to a log at its limit, so none has to notice the format. The next epoch does. */
-static enum st_code fold_at_limit(const struct st_log *full, struct st_fault *fault)
-{
-    ST_AUTO(st_log_close) struct st_log log = {0};
-    enum st_code code = st_log_open_locked(&log, full->env, full->alloc, full->dir, full->what);
-    log.identity.folds = true;
-    if (code == ST_OK)
-        code = st_identity_store(&log, &log.identity);
-    st_point(&log, "fold.allowed");
-    if (code != ST_OK)
-        *fault = log.fault;
-    return code;
-}
-
-enum st_code st_log_fold(const struct st_env *env, const struct st_alloc *alloc, const char *dir,
-                         const char *what, struct st_fault *fault)
-{
-    ST_AUTO(st_log_close) struct st_log log = {0};
-    enum st_code code = st_log_open(&log, env, alloc, dir, false, what);
-    if (code == ST_OK && log.epochs_used_up && !log.identity.folds) {
-        code = fold_at_limit(&log, fault);
-        return code == ST_OK ? st_log_fold(env, alloc, dir, what, fault) : code;
-    }
-    if (code == ST_OK)
-        code = st_folds_allow(&log);
-    if (code != ST_OK)
-        *fault = log.fault;
-    return code;
 }
 
 enum st_code st_log_repair(const struct st_env *env, const struct st_alloc *alloc, const char *dir,

@@ -45,6 +45,7 @@ struct receiving {
     size_t need_count, need_cap;
     struct st_hlc latest;
     uint64_t number;        /* the highest number in the received records */
+    bool has_raised_format; /* one of them says so */
     bool copying;           /* into the open segment */
     struct st_buf gathered; /* lines that are not written yet */
     uint64_t offset;        /* where they end in the segment */
@@ -147,6 +148,7 @@ static enum st_code note(struct receiving *k, size_t run, const struct st_record
         k->number = r->number;
     k->runs[run].end = r->dot.counter;
     for (const struct st_op *op = r->ops; op < r->ops + r->op_count; op++) {
+        k->has_raised_format |= op->format != 0;
         k->runs[run].has_content |= op->kind != ST_OP_SEEN && op->kind != ST_OP_VERSION;
         for (size_t i = 0; op->kind == ST_OP_SEEN && i < op->vector.count; i++) {
             if (!st_grow(&k->needs, &k->need_cap, k->need_count + 1, sizeof *k->needs))
@@ -329,6 +331,8 @@ static enum st_code name_them(struct receiving *k)
     }
     if (code == ST_OK)
         code = st_folds_admit(k->log, &k->context, &op->vector);
+    if (code == ST_OK && k->has_raised_format)
+        code = st_log_raise_format(k->log);
     if (code == ST_OK)
         code = st_log_lock(k->log);
     if (code == ST_OK) {
@@ -417,13 +421,16 @@ static void receiving_end(struct receiving *k)
     st_buf_release(&k->gathered);
 }
 
-static enum st_code receive_logs(struct st_log *log, const char *dir, uint64_t workspace,
-                                 bool adopt, bool published, struct st_received *out)
+static enum st_code receive_logs(struct st_log *log, const char *dir,
+                                 const struct st_identity *there, bool adopt, bool published,
+                                 struct st_received *out)
 {
     ST_AUTO(receiving_end) struct receiving k = {.log = log, .other = dir, .out = out};
     enum st_code code = receiving_begin(&k);
     if (code == ST_OK)
-        code = check_workspace(log, dir, workspace, adopt, out);
+        code = check_workspace(log, dir, there->workspace, adopt, out);
+    if (code == ST_OK && there->format != 0) /* it may have no record that says so */
+        code = st_log_raise_format(log);
     if (code == ST_OK && published &&
         !st_log_is_ephemeral(log)) /* its own log is never published */
         code = st_fork_repair(log, dir, &out->mended);
@@ -433,7 +440,7 @@ static enum st_code receive_logs(struct st_log *log, const char *dir, uint64_t w
 enum st_code st_receive_published(struct st_log *log, const char *dir, uint64_t workspace,
                                   struct st_received *out)
 {
-    return receive_logs(log, dir, workspace, false, true, out);
+    return receive_logs(log, dir, &(struct st_identity){.workspace = workspace}, false, true, out);
 }
 
 enum st_code st_receive(struct st_log *log, const char *other_state_dir, bool adopt,
@@ -452,7 +459,7 @@ enum st_code st_receive(struct st_log *log, const char *other_state_dir, bool ad
         return st_hint(&log->fault,
                        "nothing was received; any strata command there finishes the repair");
     }
-    return receive_logs(log, other_state_dir, there.workspace, adopt, false, out);
+    return receive_logs(log, other_state_dir, &there, adopt, false, out);
 }
 
 /* --- parcels ---------------------------------------------------------------------------------- */

@@ -10,6 +10,9 @@
  * it waits: it is on disk, but not yet named. If a record needs a newer Strata, the call fails
  * with ST_VERSION and names nothing, as the index could not get past that record.
  *
+ * A replica takes on the format number of new records before it names them. So no earlier release on this
+ * machine reads them.
+ *
  * Two records with one dot cannot be merged (a copy continued the same epoch, or a person edited
  * a log). The other copy's run then stops before the fork, which is reported.
  */

@@ -155,7 +155,7 @@ bool st_snapshot_find(const struct st_env *env, const char *state_dir, uint64_t 
 
 bool st_snapshot_is_outdated(const struct st_log *log, uint64_t generation)
 {
-    if (!log->identity.raised_format)
+    if (!log->identity.allows_snapshots)
         return generation > 0;
     return !exists(log->env, log->dir, generation) &&
            st_snapshot_find(log->env, log->dir, UINT64_MAX, &generation);
@@ -183,7 +183,7 @@ void st_snapshot_release(struct st_snapshot *s)
 
 static bool has_older(const struct st_log *log, uint64_t generation, uint64_t *older)
 {
-    return log->identity.raised_format && generation > 0 &&
+    return log->identity.allows_snapshots && generation > 0 &&
            st_snapshot_find(log->env, log->dir, generation - 1, older);
 }
 

@@ -48,9 +48,10 @@
 /* Commands of one entry: expiries of deadlines that have passed, then what the caller wants. */
 #define ST_ENTRY_COMMANDS_MAX 48
 
-/* The rules that this version applies. If a later version changes a verdict, it raises the level. A
- * machine whose level is below that of its cluster neither appends nor applies. */
-#define ST_LEDGER_LEVEL 1
+/* A shared ledger has a *level*, and a program that does not know it neither appends nor applies. Level 1 goes
+ * with formats 1 to 4, and level 2 with format 5. No replica orders an entry below the level of its format. So
+ * a program that cannot read a holder's records does not get the next grant. */
+#define ST_LEDGER_LEVEL 2
 
 /* The name of a place: a name for people, and a part that differs in each copy. Bytes, with the
  * NUL. */

@@ -76,14 +76,13 @@ static bool found_again(const struct st_env *env, const struct st_alloc *alloc,
     return found;
 }
 
-/* In a cluster, the log has the raised format, which releases before 0.4.0 refuse. */
 static enum st_code fence_locked(struct st_file *f)
 {
     struct st_shared_settings settings;
     struct st_identity id = f->log.identity;
     enum st_code code =
         st_shared_settings_read(f->log.env, f->state_dir, &settings, &f->order.fault);
-    id.raised_format = settings.cluster != 0;
+    id.is_shared_ledger = settings.cluster != 0;
     if (code == ST_OK && settings.cluster != 0)
         code = st_role_give_up(&f->order);
     if (code == ST_OK)
@@ -126,7 +125,7 @@ static enum st_code choose(struct st_file *f)
     enum st_code code =
         st_shared_settings_read(f->log.env, f->state_dir, &settings, &f->order.fault);
     bool cluster = settings.cluster != 0;
-    if (code == ST_OK && cluster != f->log.identity.raised_format && !f->log.read_only) {
+    if (code == ST_OK && cluster != f->log.identity.is_shared_ledger && !f->log.read_only) {
         code = st_engine_fence(f, NULL);
         return code == ST_OK ? choose(f) : code;
     }
@@ -164,6 +163,30 @@ enum st_code st_engine_follow(struct st_file *f)
     if (code == ST_OK && f->etcd != NULL && f->order.engine == &f->etcd->engine)
         st_etcd_queue_map(f->etcd);
     return code;
+}
+
+uint64_t st_engine_level_needed(struct st_file *f)
+{
+    if (f->records == NULL)
+        return 1;
+
+    /* Another process may have raised the format. That has begun an epoch, which this call notices. */
+    struct st_tail ignored;
+    (void)st_log_tail(f->records, &ignored);
+    return f->records->identity.format != 0 ? ST_LEDGER_LEVEL : 1;
+}
+
+bool st_ledger_has_raised_format(struct st_ledger *s)
+{
+    if (!st_ledger_is_shared(s))
+        return false;
+
+    struct st_file *f = st_file_of(s->order);
+    if (st_ledger_remote(s) == NULL)
+        return st_etcd_cursor(f->etcd).guard.level >= ST_LEDGER_LEVEL;
+
+    st_git_cursor_load(f->git);
+    return f->git->cursor.header.level >= ST_LEDGER_LEVEL;
 }
 
 enum st_code st_ledger_open(struct st_ledger **out, const struct st_env *env,

@@ -21,7 +21,7 @@ struct st_command st_tag_command(const struct st_ledger *s)
 {
     return (struct st_command){.kind = ST_CMD_DESCRIBE,
                                .key = ST_STR(ST_REQUEST_TAG_KEY),
-                               .parameters = {s->tag, s->tag},
+                               .parameters = {s->tag, ST_FORMAT_NUMBER},
                                .evidence = st_str_of(s->job)};
 }
 
@@ -29,6 +29,14 @@ static bool decode_tag(const struct st_entry *e, struct st_buf *scratch, struct 
 {
     return st_command_decode(st_entry_command(e, e->count - 1), scratch, c) == ST_OK &&
            c->kind == ST_CMD_DESCRIBE && st_str_equal(c->key, ST_STR(ST_REQUEST_TAG_KEY));
+}
+
+/* An earlier release repeats the request's tag there, which is an even number. */
+bool st_tag_has_format(struct st_ledger *s, const struct st_entry *e)
+{
+    ST_AUTO(st_buf_release) struct st_buf scratch = {.alloc = s->scratch.alloc};
+    struct st_command c;
+    return decode_tag(e, &scratch, &c) && c.parameters[1] == ST_FORMAT_NUMBER;
 }
 
 void st_tag_read_job(struct st_ledger *s, const struct st_entry *e, char job[ST_NAME_SIZE_MAX + 1])

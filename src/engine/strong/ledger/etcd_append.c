@@ -184,6 +184,8 @@ enum st_code st_etcd_append(struct st_etcd *e, const struct st_entry *entry, str
     enum st_code code = entry_check(e, entry);
     if (code == ST_OK)
         code = probe(e);
+    if (code == ST_OK)
+        code = st_etcd_raise_level(e);
     r.alone =
         r.seals || entry->after != NULL || entry->if_gone != 0 || e->line.n > ST_SLOT_TEXT_SIZE;
     while (code == ST_OK && st_slot_state(e, &r) == ST_SLOT_WAITING) {
@@ -212,4 +214,12 @@ enum st_code st_etcd_turn(struct st_etcd *e, struct st_etcd_guard next)
         ended = c.search != 0 && (e->client.reply.succeeded ||
                                   (next.state == ST_GUARD_OPEN && next.level <= c.guard.level));
     }
+}
+
+enum st_code st_etcd_raise_level(struct st_etcd *e)
+{
+    struct st_etcd_guard next = {st_engine_level_needed(e->file), ST_GUARD_OPEN};
+    struct st_etcd_cursor c = st_etcd_cursor(e);
+    bool is_due = c.search != 0 && c.guard.level < next.level;
+    return is_due ? st_etcd_turn(e, next) : ST_OK;
 }

@@ -166,7 +166,7 @@ static enum st_code archive(struct st_etcd *e, struct st_etcd_boundary to, uint6
         return code;
     a.done = a.floor.at.chain;
     a.floor.at = to;
-    a.floor.level = opens ? ST_LEDGER_LEVEL : st_etcd_cursor(e).guard.level;
+    a.floor.level = opens ? st_engine_level_needed(e->file) : st_etcd_cursor(e).guard.level;
     code = edition_choose(&a, new_edition, anew || opens);
     while (code == ST_OK && a.done.position < to.chain.position)
         code = entries_put(&a);

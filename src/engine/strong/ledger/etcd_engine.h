@@ -259,6 +259,8 @@ enum st_code st_etcd_search(struct st_etcd *e);
 /* --- etcd_append.c ---------------------------------------------------------------------------- */
 
 enum st_code st_etcd_append(struct st_etcd *e, const struct st_entry *entry, struct st_mark *mark);
+/* Gives the ledger the level that this replica needs, unless it has that. */
+enum st_code st_etcd_raise_level(struct st_etcd *e);
 /* Begins a segment with this state and at least this level, and receives all before it. */
 enum st_code st_etcd_turn(struct st_etcd *e, struct st_etcd_guard next);
 

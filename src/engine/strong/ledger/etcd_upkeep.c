@@ -266,24 +266,14 @@ enum st_code st_ledger_announce(struct st_ledger *s, const char *note)
 
 /* --- upkeep ----------------------------------------------------------------------------------- */
 
-static enum st_code lower_level(void *arg, const struct machine_report *m)
-{
-    uint64_t *level = arg;
-    *level = m->level < *level ? m->level : *level;
-    return ST_OK;
-}
-
 enum st_code st_ledger_upkeep(struct st_ledger *s)
 {
     struct st_etcd *e = NULL;
-    struct st_etcd_guard next = {.level = ST_LEDGER_LEVEL};
     enum st_code code = st_etcd_serve(s, &e);
     if (code == ST_OK)
         code = st_etcd_receive(e, ST_ETCD_READ_SURE);
     if (code == ST_OK)
-        code = machines_each(e, lower_level, &next.level);
-    if (code == ST_OK && next.level > st_etcd_cursor(e).guard.level)
-        code = st_etcd_turn(e, next);
+        code = st_etcd_raise_level(e);
     if (code != ST_OK)
         return code;
     struct st_etcd_boundary ripe = e->queue->ripening;

@@ -145,7 +145,7 @@ static enum st_code file_append(struct st_order *o, const struct st_entry *e, st
     if (st_log_lock(&f->log) != ST_OK)
         return st_file_log_fault(f);
     enum st_code code = e->after != NULL ? st_file_check_tail(f, *e->after) : ST_OK;
-    if (f->log.identity.raised_format && o->engine->cluster == NULL)
+    if (f->log.identity.is_shared_ledger && o->engine->cluster == NULL)
         code = st_file_moved(f);
     if (code == ST_OK)
         code = st_file_write_entry(f, e, mark);

@@ -82,6 +82,8 @@ enum st_code st_file_moved(struct st_file *f);
 
 /* Changes the handle's engine if the ledger has moved into a cluster or out of it. Not in a read. */
 enum st_code st_engine_follow(struct st_file *f);
+/* The level that the format of this replica needs. */
+uint64_t st_engine_level_needed(struct st_file *f);
 struct st_shared_settings;
 /* Stores the settings, unless they are NULL, and makes all handles choose again. In a cluster, it also
  * shuts out the file engine of any release. */

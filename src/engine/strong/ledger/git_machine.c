@@ -88,7 +88,7 @@ struct st_machine_numbers st_git_machine_load(const struct st_file *f,
                                               const struct st_shared_settings *settings)
 {
     const struct st_env *env = f->log.env;
-    bool is_attached = f->log.identity.raised_format;
+    bool is_attached = f->log.identity.is_shared_ledger;
     bool may_store = is_attached && !f->log.read_only;
 
     /* Leaving the image changes the derived number, under which 0.7.0 may have got leases. */

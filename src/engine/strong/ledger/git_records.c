@@ -117,7 +117,7 @@ static enum st_code pack_after(struct st_log *log, const struct st_vector *conte
 static bool is_archived_here(struct st_log *log, struct st_dot dot)
 {
     uint64_t checksum = 0;
-    return log->identity.raised_format && st_log_checksum_at(log, dot, &checksum) == ST_OK &&
+    return log->identity.allows_snapshots && st_log_checksum_at(log, dot, &checksum) == ST_OK &&
            checksum == 0;
 }
 

@@ -5,16 +5,18 @@
 #include "engine/strong/ledger/rewrite.h"
 
 #include <inttypes.h>
+#include <sys/param.h>
 
 /* A push that fails after this long was hanging. One that a caller's deadline has ended sooner proves nothing. */
 #define STALL_MS (ST_GIT_REQUEST_MS / 2)
 
 struct st_git_batch st_git_empty_batch(struct st_git_engine *g, struct st_chain at)
 {
+    uint64_t needed = st_engine_level_needed(g->file);
     const struct st_identity *id = &g->file->records->identity;
     const char *name = st_git_is_ephemeral(g) ? ST_EPHEMERAL_NAME : id->name;
     return (struct st_git_batch){.header = {.format = ST_GIT_BATCH_FORMAT,
-                                            .level = ST_LEDGER_LEVEL,
+                                            .level = MAX(needed, g->cursor.header.level),
                                             .workspace = g->settings.cluster,
                                             .generation = g->head.generation,
                                             .recovery = st_git_last_recovery(g),

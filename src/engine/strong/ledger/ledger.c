@@ -4,6 +4,7 @@
 #include "base/os/trace.h"
 #include "engine/strong/ledger/git_ledger.h"
 #include "engine/strong/ledger/ledger_notes.h"
+#include "engine/strong/ledger/ledger_programs.h"
 #include "engine/strong/ledger/ledger_trace.h"
 #include "engine/strong/ledger/receipts.h"
 #include "engine/strong/ledger/rewrite.h"
@@ -307,7 +308,7 @@ enum st_code st_ledger_order(struct st_ledger *s, struct st_entry e, struct st_c
     struct st_command all[ST_ENTRY_COMMANDS_MAX];
     struct st_ledger_result verdicts[ST_ENTRY_COMMANDS_MAX];
     bool is_shared = st_ledger_is_shared(s);
-    if (!is_shared && s->tag == 0)
+    if (!is_shared && s->tag == 0 && !s->announces_format)
         return order(s, e, commands, count, results);
 
     ST_ASSERT(count <= ST_REQUEST_COMMANDS_MAX);
@@ -317,8 +318,10 @@ enum st_code st_ledger_order(struct st_ledger *s, struct st_entry e, struct st_c
     memcpy(all + first, commands, count * sizeof *commands);
     size_t total = first + count;
     bool is_tagged = s->tag != 0;
-    for (size_t i = 0; i < count && s->job[0] != '\0'; i++)
-        is_tagged |= st_command_asks_for_turn(&commands[i]);
+    for (size_t i = 0; i < count; i++) {
+        is_tagged |= s->job[0] != '\0' && st_command_asks_for_turn(&commands[i]);
+        is_tagged |= s->announces_format && st_command_asks_for_grant(&commands[i]);
+    }
     if (is_tagged)
         all[total++] = st_tag_command(s);
 

@@ -30,6 +30,7 @@ struct st_ledger {
     struct st_fault *fault;               /* the engine's */
     uint64_t tag;                         /* of the request that it works for; 0: none */
     char job[ST_NAME_SIZE_MAX + 1];       /* "": the clone is not ephemeral */
+    bool announces_format;                /* see ledger_programs.h */
     /* In a cluster. */
     struct st_mark seen; /* by the last read */
     uint64_t founder, generation;
@@ -55,8 +56,10 @@ enum st_code st_ledger_refuse_move(struct st_ledger *s);
 
 /* --- entry_tags.c ----------------------------------------------------------------------------- */
 
-/* The last command of an entry that belongs to a request, or names its job. */
+/* The last command of an entry that belongs to a request, or names its job or its format number. */
 struct st_command st_tag_command(const struct st_ledger *s);
+/* Whether the entry has a tag that a program with ST_FORMAT_NUMBER has written. */
+bool st_tag_has_format(struct st_ledger *s, const struct st_entry *e);
 /* Leaves `job` as it is if the entry names none. */
 void st_tag_read_job(struct st_ledger *s, const struct st_entry *e, char job[ST_NAME_SIZE_MAX + 1]);
 

@@ -44,6 +44,7 @@ library_sources += files(
   'ledger.c',
   'ledger_notes.c',
   'ledger_probe.c',
+  'ledger_programs.c',
   'ledger_trace.c',
   'machines.c',
   'receipts.c',

@@ -15,6 +15,7 @@
 #include "api/internal/people.h"
 #include "api/internal/remote_ledger.h"
 #include "api/internal/unfinished_files.h"
+#include "api/internal/workspace_format.h"
 #include "frontends/cli/cluster/cli_cluster.h"
 #include "frontends/cli/common/unsent_records.h"
 #include "frontends/cli/operator/full_disk.h"
@@ -257,22 +258,23 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
     json_t *waits = json_array_size(still->waits) > 0 ? still->waits : NULL;
     return cli_pack(
         c,
-        "{s:s,s:s,s:s,s:o,s:i,s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:b,s:b,s:O,s:O,s:s?,s:o,s:O,s:"
+        "{s:s,s:s,s:s,s:o,s:i,s:i,s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:b,s:b,s:O,s:O,s:s?,s:o,s:O,"
+        "s:"
         "O,s:o?,s:O,s:o,s:O*,s:o*,s:O*,s:O*,s:O*,s:O*,s:O*,s:O*}",
         "workspace", st->workspace, "replica", st->replica, "name", st->name, "state_dir",
-        cli_string(st->state_dir), "epoch", (int)st->epoch, "digest", st->digest, "records",
-        (json_int_t)st->records, "attributes", (json_int_t)st->attributes, "pending",
-        (json_int_t)st->pending, "unseen", (json_int_t)st->unseen, "waiting",
-        (json_int_t)st->waiting, "quarantined_bytes", (json_int_t)st->quarantined, "log_bytes",
-        (json_int_t)st->log_size, "replicas", replicas, "read_only", st->read_only, "index_behind",
-        st->index_behind, "operations_in_doubt", json_object_get(counts, "doubt"),
-        "operations_to_approve", json_object_get(counts, "approval"), "agent", c->agent, "tasks",
-        totals_json(tasks), "needs_you", json_object_get(waiting, "total"), "counts", counts,
-        "cluster", cli_cluster_overview(c), "pauses", still->pauses, "unsent",
-        unsent_json(c, still->replicas), "run_waits", waits, "stats", asked_stats, "run",
-        still->run, "stalled", still->stalled, "replica_states", still->replicas,
-        "unfinished_files", still->unfinished, "warnings", still->warnings, "people",
-        still->people);
+        cli_string(st->state_dir), "epoch", (int)st->epoch, "format", (int)st_format_number(c->s),
+        "digest", st->digest, "records", (json_int_t)st->records, "attributes",
+        (json_int_t)st->attributes, "pending", (json_int_t)st->pending, "unseen",
+        (json_int_t)st->unseen, "waiting", (json_int_t)st->waiting, "quarantined_bytes",
+        (json_int_t)st->quarantined, "log_bytes", (json_int_t)st->log_size, "replicas", replicas,
+        "read_only", st->read_only, "index_behind", st->index_behind, "operations_in_doubt",
+        json_object_get(counts, "doubt"), "operations_to_approve",
+        json_object_get(counts, "approval"), "agent", c->agent, "tasks", totals_json(tasks),
+        "needs_you", json_object_get(waiting, "total"), "counts", counts, "cluster",
+        cli_cluster_overview(c), "pauses", still->pauses, "unsent", unsent_json(c, still->replicas),
+        "run_waits", waits, "stats", asked_stats, "run", still->run, "stalled", still->stalled,
+        "replica_states", still->replicas, "unfinished_files", still->unfinished, "warnings",
+        still->warnings, "people", still->people);
 }
 
 static const char *size_text(struct cli *c, uint64_t bytes)

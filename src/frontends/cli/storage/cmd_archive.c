@@ -15,8 +15,7 @@ static const struct cli_option opt_drop = {
     "--drop", 0, NULL, "keep no archives of that age, and no results of once-only operations", 0};
 static const struct cli_option opt_drop_versions = {
     "--drop-versions", 0, NULL, "keep no versions of files of that age, and no deleted files", 0};
-static const struct cli_option opt_despite_old = {
-    "--force", 0, NULL, "even if other replicas still run a Strata before 0.4.0", 0};
+static const struct cli_option opt_unused_force = {"--force", 0, NULL, "has no effect", 0};
 static const struct cli_option opt_off = {"--off", 0, NULL, "end the rule", 0};
 
 static const char *size_text(struct cli *c, uint64_t bytes)
@@ -29,7 +28,7 @@ static strata_archive_options options_of(const struct cli *c)
 {
     return (strata_archive_options){
         sizeof(strata_archive_options), cli_ms(c, &opt_older_than, ST_ARCHIVE_AGE_MS_DEFAULT),
-        cli_given(c, &opt_drop), cli_given(c, &opt_despite_old), cli_given(c, &opt_dry_run)};
+        cli_given(c, &opt_drop), cli_given(c, &opt_unused_force), cli_given(c, &opt_dry_run)};
 }
 
 static bool may_drop(const struct cli *c, const strata_archive_options *o)
@@ -277,7 +276,7 @@ static int cmd_archive_list(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_archive_commands[] = {
     {"archive", "", 0, 0, {&opt_older_than, &opt_drop, &opt_drop_versions, &opt_yes,
-      &opt_despite_old, &opt_dry_run},
+      &opt_unused_force, &opt_dry_run},
      "replace old records by a snapshot, to keep the logs small",
      "The snapshot has all that is shown or pending, so the state stays the same. Agents can go "
      "on working, and a replica that was away still merges.\n\n"
@@ -285,15 +284,14 @@ const struct cli_command cli_archive_commands[] = {
      "`log` and --as-of read them there. You may move those files away, and put them back later.\n\n"
      "Files keep all their versions, even with --drop, until you give --drop-versions. That option "
      "keeps the present text with its `blame`, and what a pending item needs. It applies to this "
-     "replica, and needs Strata 0.9.0 on all.\n\n"
-     "Afterwards, this replica and those that receive from it need Strata 0.4.0 or later.",
+     "replica.",
      {{"strata archive", "what is older than 30 days"},
       {"strata archive --older-than 7d --dry-run", "only count the records"},
       {"strata archive --older-than 52w --drop", "give up the history before last year"},
       {"strata archive --older-than 7d --drop-versions", "keep one week of each file's versions"}},
      cmd_archive, CLI_OPENS},
     {"archive auto", "", 0, 0, {&opt_older_than, &opt_drop, &opt_drop_versions, &opt_yes,
-      &opt_despite_old, &opt_off},
+      &opt_unused_force, &opt_off},
      "archive now, and from then on at most once a day",
      "Only an operator can set this, and it applies to this replica; `strata share` sets the default. "
      "When a run is due, the next command, MCP tool or round of the sync service starts it in the "

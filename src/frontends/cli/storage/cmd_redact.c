@@ -181,8 +181,7 @@ const struct cli_command cli_redact_commands[] = {
      "remove a leaked secret, or the history of a file, from every replica",
      "Strata puts a marker in the place of the value: in facts, tasks, messages, tracked files, "
      "results and command lines, with all their history. Each other replica does the same at its "
-     "next exchange. This cannot be undone. Afterwards, each replica needs Strata 0.4.0 or "
-     "later.\n\n"
+     "next exchange. This cannot be undone.\n\n"
      "VALUE is `-` for standard input, @FILE, or the text itself, which your shell's history "
      "would keep. Each of its lines counts as a secret, except those that other files have too, "
      "such as the BEGIN and END lines of a key. Strata also finds a secret as JSON, shells and "
@@ -190,7 +189,7 @@ const struct cli_command cli_redact_commands[] = {
      "still have their values.\n\n"
      "--file erases all versions of a shared file or folder, text or binary. It deletes no working "
      "file: each machine keeps its own, which stays local from then on. This needs an operator at "
-     "a terminal, and Strata 0.9.0 on each replica.\n\n"
+     "a terminal.\n\n"
      "Git keeps what earlier syncs have published. When all replicas have synced, stop your agents, "
      "and run `git gc --prune=now` on the remote and in each clone. Strata does "
      "not change your own commits.",

@@ -4,23 +4,9 @@
 #include "api/files/versions/older_releases/derived_parents.h"
 #include "api/files/versions/save_sets.h"
 #include "api/files/versions/save_texts.h"
-#include "engine/core/version_rows.h"
 #include "engine/entries/entry_order.h"
 
-#define FIRST_RELEASE_WITH_PARENTS "0.9.0"
-
 /* --- reading ---------------------------------------------------------------------------------- */
-
-bool st_older_replica_exists(strata *s)
-{
-    const strata_replica_info *replicas;
-    size_t count;
-    bool exists = st_lib_replicas(s, &replicas, &count) != ST_OK;
-    for (size_t i = 0; !exists && i < count; i++)
-        exists =
-            st_version_is_older(st_str_of(replicas[i].version), ST_STR(FIRST_RELEASE_WITH_PARENTS));
-    return exists;
-}
 
 bool st_older_wrote_edit(const struct st_tracked *t, uint64_t edit)
 {
@@ -215,14 +201,4 @@ void st_older_conflicts_mark_outdated(struct st_saves *h, struct st_save_list he
         for (size_t i = 0; c->is_outdated && i < c->version_count; i++)
             c->versions[i].is_concurrent = lacking[i] != 0;
     }
-}
-
-/* --- recording -------------------------------------------------------------------------------- */
-
-bool st_older_merge_is_wanted(const struct st_tracked *t)
-{
-    const char *names;
-    size_t count = 0;
-    (void)st_old_copies(t->s, FIRST_RELEASE_WITH_PARENTS, &names, &count);
-    return count > 0 || t->merge.has_older_head;
 }

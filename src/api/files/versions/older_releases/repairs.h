@@ -17,8 +17,6 @@ struct st_older_merge {
     struct st_str text; /* by our rules */
 };
 
-/* Whether any replica ran an older release when it was last heard from. Also true after an error. */
-bool st_older_replica_exists(strata *s);
 /* Whether an older release wrote this edit. Then the history has the CRDT's lines after it, and the repair as a version. */
 bool st_older_wrote_edit(const struct st_tracked *t, uint64_t edit);
 /* Whether the heads are too uncertain to merge them again. */
@@ -31,8 +29,5 @@ void st_older_conflicts_mark_outdated(struct st_saves *h, struct st_save_list he
                                       struct st_conflicts *conflicts);
 /* Whether a replica of this release has recorded the merge of the file's heads. */
 bool st_older_merge_is_recorded(struct st_saves *h, struct st_save_list heads);
-
-/* An archive will drop the context of an older head, so its merge is recorded even if that replica has upgraded. */
-bool st_older_merge_is_wanted(const struct st_tracked *t);
 
 #endif

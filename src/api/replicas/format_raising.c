@@ -1,0 +1,195 @@
+/* format_raising.c - see format_raising.h, and api/internal/workspace_format.h. */
+#include "api/replicas/format_raising.h"
+
+#include "api/coordination/ledger_access.h"
+#include "api/handle/ephemeral_writing.h"
+#include "api/replicas/format_survey.h"
+#include "api/replicas/replicas.h"
+#include "base/os/trace.h"
+#include "engine/store/log/lanes.h"
+#include "engine/strong/rules/cluster_state.h"
+
+#define EARLIER_FORMAT 4
+
+/* --- raising ---------------------------------------------------------------------------------- */
+
+/* The first record of an epoch names the format. This one makes that travel at once, and shows in the history. */
+static int record_raise(strata *s)
+{
+    char number[16];
+    (void)snprintf(number, sizeof number, "%d", ST_FORMAT_NUMBER);
+    strata_op op = {STRATA_SET, ST_REPLICAS_ENTITY, "format", number, .value_size = STRATA_NUL};
+    return strata_write(s, &op, 1, 0, NULL, NULL);
+}
+
+static int raise_format(strata *s, bool tells_others)
+{
+    ST_TRACE("format: raising the number to %d", ST_FORMAT_NUMBER);
+    int code = st_lib_log_code(s, st_log_raise_format(&s->log));
+    st_point(&s->log, "format.raised");
+    return code == STRATA_OK && tells_others ? record_raise(s) : code;
+}
+
+/* --- by itself -------------------------------------------------------------------------------- */
+
+enum contact { CONTACT_NONE, CONTACT_SYNCED, CONTACT_CLUSTER };
+
+static bool may_rise(strata *s, const struct st_format_survey *survey, enum contact contact)
+{
+    if (survey->laggard_count > 0 || survey->running_key[0] != '\0')
+        return false;
+
+    /* A cluster exchanges records in its own time. If all others seem silent, it may be this machine that was away. */
+    if (contact == CONTACT_CLUSTER)
+        return survey->recent_count > 0 || survey->known_count == 0;
+
+    /* Only a replica that has the ledger sees which commands are running. */
+    bool has_ledger = s->ledger != NULL && st_ledger_here(s->ledger);
+    return has_ledger || survey->recent_count == 0;
+}
+
+static int review(strata *s, enum contact contact)
+{
+    struct st_format_survey survey;
+    int code = st_format_survey(s, &survey);
+    if (code != STRATA_OK || st_format_is_current(s))
+        return code;
+
+    if (survey.is_raised_elsewhere)
+        return raise_format(s, false);
+    if (may_rise(s, &survey, contact))
+        return raise_format(s, contact != CONTACT_NONE);
+
+    /* Only a record tells the others that this replica has the new program. */
+    return contact != CONTACT_NONE ? st_replica_announce(s, ST_REPLICA_UPGRADED, true) : STRATA_OK;
+}
+
+static bool is_waiting(const strata *s)
+{
+    return !st_format_is_current(s) && !s->log.read_only && !st_log_is_ephemeral(&s->log);
+}
+
+static void review_quietly(strata *s, enum contact contact)
+{
+    if (!is_waiting(s))
+        return;
+
+    strata_error error = s->error;
+    if (review(s, contact) != STRATA_OK)
+        ST_TRACE("format: the number stays: %s", s->error.message);
+    s->error = error;
+}
+
+static int stop_at_remote(void *has_remote, const char *remote)
+{
+    (void)remote;
+    *(bool *)has_remote = true;
+    return 1;
+}
+
+static bool is_alone(strata *s)
+{
+    bool has_joined = s->log.identity.number_suffix[0] != '\0';
+    struct st_tail tail;
+    if (st_log_tail(&s->log, &tail) != ST_OK || (has_joined && tail.counter == 0))
+        return false; /* its first contact is still to come */
+    if (st_lib_knows_replica(s, NULL) ||
+        st_exists(st_path_in(s->log.dir, ST_CLUSTER_DIR "/" ST_CLUSTER_LEDGER_FILE).text))
+        return false;
+
+    bool has_remote = false;
+    return strata_sync_remotes(s, stop_at_remote, &has_remote) == STRATA_OK && !has_remote;
+}
+
+void st_format_review_if_alone(strata *s)
+{
+    if (is_waiting(s) && is_alone(s))
+        review_quietly(s, CONTACT_NONE);
+}
+
+void st_format_review(strata *s)
+{
+    review_quietly(s, CONTACT_SYNCED);
+}
+
+void st_format_review_in_cluster(strata *s)
+{
+    review_quietly(s, CONTACT_CLUSTER);
+}
+
+/* --- for operators ---------------------------------------------------------------------------- */
+
+unsigned st_format_number(const strata *s)
+{
+    return st_format_is_current(s) ? ST_FORMAT_NUMBER : EARLIER_FORMAT;
+}
+
+static uint64_t announced_ms(strata *s)
+{
+    struct st_replica_attribute name = st_replica_attribute(s->replica_id, ST_REPLICA_UPGRADED);
+    strata_attribute fact;
+    bool is_set = strata_fact_get(s, ST_REPLICAS_ENTITY, name.text, 0, &fact) == STRATA_OK &&
+                  fact.shown != NULL;
+    return is_set ? fact.shown->time_ms : 0;
+}
+
+int st_format_status_get(strata *s, struct st_format_status *out)
+{
+    *out = (struct st_format_status){st_format_number(s), .first_release = ST_FORMAT_RELEASE};
+    if (st_format_is_current(s) || st_log_is_ephemeral(&s->log))
+        return STRATA_OK;
+
+    struct st_format_survey survey;
+    out->waiting_since_ms = announced_ms(s);
+    int code = st_format_survey(s, &survey);
+    if (code == STRATA_OK) {
+        out->laggards = survey.laggards;
+        out->laggard_count = survey.laggard_count;
+    }
+    return code;
+}
+
+/* An earlier program could neither report the result of its command, nor release its lock with its edits. */
+static int refuse_if_busy(strata *s)
+{
+    struct st_format_survey survey;
+    int code = st_format_survey(s, &survey);
+    if (code != STRATA_OK)
+        return code;
+
+    if (survey.running_key[0] != '\0')
+        st_lib_fail(s, ST_CONFLICT, "the command of the key %s is running", survey.running_key);
+    else if (survey.old_lock[0] != '\0')
+        st_lib_fail(s, ST_CONFLICT, "an earlier release runs a command under the lock %s",
+                    survey.old_lock);
+    else
+        return STRATA_OK;
+    return st_lib_hint(s, "nothing was changed; try again when that command has ended");
+}
+
+int st_format_raise_now(strata *s, bool *has_raised)
+{
+    *has_raised = false;
+    int code = st_lib_need_lasting(s, "raise the format number");
+    if (code != STRATA_OK || st_format_is_current(s))
+        return code;
+
+    bool is_shared = strata_ledger_is_shared(s);
+    if (is_shared)
+        code = st_lib_ledger_code(s, st_ledger_confirm(s->ledger));
+    if (code == STRATA_OK)
+        code = refuse_if_busy(s);
+    if (code == STRATA_OK)
+        code = raise_format(s, true);
+    if (code != STRATA_OK)
+        return code;
+
+    *has_raised = true;
+    if (!is_shared)
+        return STRATA_OK;
+
+    /* Any entry gives the ledger the new level. */
+    code = st_lib_ledger_code(s, st_ledger_barrier(s->ledger));
+    return st_lib_after_write(s, code, "the number is raised on this replica",
+                              "the others learn of it at the next sync");
+}

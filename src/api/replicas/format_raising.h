@@ -1,0 +1,19 @@
+/*
+ * format_raising.h - the moments at which the format number may rise by itself.
+ *
+ * A replica that was off does not know who has been seen meanwhile. So it decides only with fresh knowledge.
+ * None of these fails its caller, or changes the handle's error: the next moment tries again.
+ */
+#ifndef ST_FORMAT_RAISING_H
+#define ST_FORMAT_RAISING_H
+
+#include "api/handle/handle.h"
+
+/* When a workspace is opened. It acts only if this replica has never had contact with another. */
+void st_format_review_if_alone(strata *s);
+/* After all that a remote or another state directory had was received. */
+void st_format_review(strata *s);
+/* From the service of a cluster, while it reaches the quorum. */
+void st_format_review_in_cluster(strata *s);
+
+#endif

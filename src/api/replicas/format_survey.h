@@ -1,0 +1,21 @@
+/* format_survey.h - who and what keeps the format number from rising (api/internal/workspace_format.h). */
+#ifndef ST_FORMAT_SURVEY_H
+#define ST_FORMAT_SURVEY_H
+
+#include "api/handle/handle.h"
+#include "api/internal/workspace_format.h"
+#include "engine/strong/rules/rules.h"
+
+struct st_format_survey {
+    struct st_laggard *laggards; /* lent by the arena */
+    size_t laggard_count;
+    size_t known_count, recent_count;      /* of other machines */
+    bool is_raised_elsewhere;              /* the ledger says so; nothing else is filled in then */
+    char running_key[ST_KEY_SIZE_MAX + 1]; /* "": none */
+    char old_lock[ST_NAME_SIZE_MAX + 1]; /* that a process of an earlier program holds; "": none */
+};
+
+/* From the records and entries that are here. Not within a read. */
+int st_format_survey(strata *s, struct st_format_survey *out);
+
+#endif

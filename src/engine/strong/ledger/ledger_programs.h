@@ -1,0 +1,38 @@
+/*
+ * ledger_programs.h - what the ledger shows of the programs that use it, before the format number rises.
+ *
+ * A job, or a machine that only runs commands under keys, writes no record that names its version. So until
+ * the format has risen, this release tags each request for a key or a lease with its format number.
+ */
+#ifndef ST_LEDGER_PROGRAMS_H
+#define ST_LEDGER_PROGRAMS_H
+
+#include "engine/strong/ledger/ledger.h"
+
+/* From now on, the handle tags its requests for keys and leases. */
+void st_ledger_announce_format(struct st_ledger *s);
+
+/* One such request. Lent for the visit. */
+struct st_program_request {
+    uint64_t machine; /* 0: the ledger was not shared */
+    const char *job;  /* without its attempt; "": it names none */
+    uint64_t time_ms;
+    bool is_current;    /* its program has the format of this release */
+    bool holds_lease;   /* its process still runs, and has the lease that it asked for */
+    struct st_str lock; /* the name of that lease if it is a lock; else empty */
+};
+typedef enum st_code st_program_visit(void *arg, const struct st_program_request *request);
+
+/* These two work within a read. */
+
+/* Visits the requests since that time, and maybe earlier ones, in the order of the ledger. */
+enum st_code st_program_requests_each(struct st_ledger *s, uint64_t since_ms,
+                                      st_program_visit *visit, void *arg);
+/* Copies one key whose command may be running. "": there is none. */
+enum st_code st_running_key_find(struct st_ledger *s, char key[ST_KEY_SIZE_MAX + 1]);
+
+/* --- for the other files of the ledger -------------------------------------------------------- */
+
+bool st_command_asks_for_grant(const struct st_command *c);
+
+#endif
