@@ -48,23 +48,6 @@ static void version_is(const char *at, const char *of, const char *version)
     strata_close(s);
 }
 
-static void old_copies(const char *at, const char *names)
-{
-    const char *found;
-    size_t count, expected = names[0] != '\0';
-    strata *s = world_open(at, NULL);
-    for (const char *p = names; *p != '\0'; p++)
-        expected += *p == ',';
-    ok(s, st_lib_begin(s));
-    ok(s, st_old_copies(s, "0.2.0", &found, &count));
-    assert_int_equal(strlen(found), strlen(names)); /* in the order of their ids */
-    if (count < 2)
-        assert_string_equal(found, names);
-    assert_int_equal(count, expected);
-    st_lib_end(s);
-    strata_close(s);
-}
-
 static void test_it_is_told_once_with_what_the_copy_writes_anyway(void **state)
 {
     (void)state;
@@ -81,29 +64,6 @@ static void test_it_is_told_once_with_what_the_copy_writes_anyway(void **state)
     set_by_new("a", "2");
     set_by_new("a", "3");
     told("a", 2);
-}
-
-static void test_an_old_copy_is_named_with_the_next_edit(void **state)
-{
-    (void)state;
-    world_init("a");
-    world_init("pi");
-    strata_merge_result r;
-    strata *old = world_open("pi", NULL);
-    old->version_announced = old->log.identity.epoch;
-    ok(old, strata_merge_state(old, world_path("a"), true, &r));
-    strata_close(old);
-    world_run("echo one >a/notes.md");
-    strata *s = world_open("a", "nina");
-    ok(s, strata_track(s, "notes.md"));
-    told("a", 1);
-    set_by_old("pi", "1");
-    world_merge("a", "pi");
-    for (int i = 0; i < 2; i++) {
-        ok(s, strata_append(s, "notes.md", "more", STRATA_NUL));
-        assert_int_equal(world_notices(s, "copy pi runs an older Strata"), i == 0);
-    }
-    strata_close(s);
 }
 
 static int count_event(void *arg, const strata_event *e)
@@ -144,29 +104,6 @@ static void test_a_copy_that_tells_none_is_of_the_first_version(void **state)
     version_is("new", "far", STRATA_VERSION);
 }
 
-static void test_old_copies_are_named_until_they_are_updated(void **state)
-{
-    (void)state;
-    world_init("new");
-    set_by_new("new", "1");
-    static const char *const names[] = {"box", "pi"};
-    for (int i = 0; i < 2; i++) {
-        world_init(names[i]);
-        merge_by_old(names[i], "new");
-        set_by_old(names[i], "2");
-        world_merge("new", names[i]);
-    }
-    version_is("new", "pi", "0.1.0");
-    old_copies("new", "box, pi");
-    set_by_new("pi", "3");
-    world_merge("new", "pi");
-    version_is("new", "pi", STRATA_VERSION);
-    old_copies("new", "box");
-    world_clock_ms = (int64_t)ST_COPY_SILENT_MS + 60000;
-    old_copies("new", "");
-    world_clock_ms = 0;
-}
-
 /* Versions alone are no reason to tell each other what was seen. */
 static void test_copies_that_only_take_in_tell_it_and_come_to_rest(void **state)
 {
@@ -186,7 +123,6 @@ static void test_copies_that_only_take_in_tell_it_and_come_to_rest(void **state)
     world_merge("a", "b");
     world_merge("a", "c");
     version_is("a", "c", STRATA_VERSION);
-    old_copies("a", "");
 }
 
 /* A record that is as large as it may be has no room for it; the next one has. */
@@ -219,9 +155,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         T(test_it_is_told_once_with_what_the_copy_writes_anyway),
         T(test_it_is_no_event),
-        T(test_an_old_copy_is_named_with_the_next_edit),
         T(test_a_copy_that_tells_none_is_of_the_first_version),
-        T(test_old_copies_are_named_until_they_are_updated),
         T(test_copies_that_only_take_in_tell_it_and_come_to_rest),
         T(test_a_full_record_is_written_without),
     };

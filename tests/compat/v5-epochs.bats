@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# v5-epochs.bats - `doctor --fold-epochs`, on a workspace of 0.4.0.
+# v5-epochs.bats - a workspace of 0.4.0 that has used all epochs of that release.
 
 load ../support/helpers
 
@@ -12,13 +12,10 @@ setup() {
     tar xzf "$BATS_TEST_DIRNAME/epochs-v4.tar.gz"
 }
 
-@test "a workspace of 0.4.0 at the limit takes writes after one command, and refuses its old keys" {
-    try 6 fact set api port 3
-    has "$stderr" "strata doctor --fold-epochs"
-
+@test "a workspace of 0.4.0 at the limit takes writes, and refuses its old keys" {
+    try 0 fact set api port 3
     try 0 doctor --fold-epochs --json
     json '.data.folded == true'
-    try 0 fact set api port 3
     try 0 fact get api port --json
     json '.data.value == "3" and (.data.pending | not)'
     try 0 history api port --json

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# folds.bats - the limit of epochs, and `doctor --fold-epochs`. Most tests use a program whose limit is 16.
+# folds.bats - old epochs fold by themselves. Most tests use a program whose contexts list at most 16.
 
 load ../support/helpers
 
@@ -42,43 +42,10 @@ join() { # join NAME
 }
 
 digest() { strata -C "$1" status --json | jq -r .data.digest; }
-folds_in() { find "$1/.git/strata/log" -name '*-0000fd*' | wc -l; }
+folds_in() { find "$1/${2:-.git/strata}/log" -name '*-0000fd*' | wc -l; }
 once() { try 0 -C "$1" once --key "$2" -- sh -c 'echo ran >>"$EFFECTS"'; }
 
-@test "doctor and pending warn from half of the limit on, and name restarts as the cause" {
-    restarts desk 6
-    try 0 -C desk doctor
-    hasnt "$output" "of its 16 epochs"
-    try 0 -C desk pending --json
-    json '.data.cases == []'
-
-    restarts desk 1
-    try 0 -C desk doctor
-    has "$output" "has used 8 of its 16 epochs, and most were used by restarts"
-    has "$output" "strata doctor --fold-epochs"
-    has "$output" "the workspace is in order"
-    try 0 -C desk pending
-    has "$output" "most were used by restarts"
-    has "$output" "strata doctor --fold-epochs"
-    try 0 -C desk prime
-    hasnt "$output" epochs
-
-    try 0 -C desk doctor --fold-epochs
-    try 0 -C desk pending --json
-    json '.data.cases == []'
-}
-
-@test "the warning names new copies as the cause" {
-    mkdir jobs
-    strata init --new jobs
-    strata -C jobs merge-state "$PWD/desk"
-    "$MANY_COPIES" 1 9 jobs/.strata
-    strata -C desk merge-state "$PWD/jobs"
-    try 0 -C desk pending
-    has "$output" "most were used by new replicas, such as fresh clones in CI (replicas: 11, restarts: 0)"
-}
-
-@test "at the limit, one command keeps claims, budgets, cases and keys" {
+@test "folds keep claims, budgets, cases and keys" {
     strata -C desk sync origin --yes
     join away
     strata -C away fact set api port 2
@@ -99,15 +66,8 @@ once() { try 0 -C "$1" once --key "$2" -- sh -c 'echo ran >>"$EFFECTS"'; }
     restart desk/.git/strata
     restart desk/.git/strata/strong
 
-    try 6 -C desk count runs +1
-    has "$stderr" "strata doctor --fold-epochs"
-    try 0 -C desk pending
-    has "$output" "strata doctor --fold-epochs"
-    before=$(digest desk) history=$(strata -C desk history api --json)
-
-    try 0 -C desk doctor --fold-epochs
-    same "$(digest desk)" "$before"
-    same "$(strata -C desk history api --json)" "$history"
+    try 0 -C desk count runs +1
+    (($(folds_in desk) >= 1))
     try 0 -C desk pending --json
     json '[.data.cases[].kind] == ["conflict"]'
     once desk deploy
@@ -122,15 +82,12 @@ once() { try 0 -C "$1" once --key "$2" -- sh -c 'echo ran >>"$EFFECTS"'; }
     try 0 -C desk log verify
 }
 
-@test "the ledger alone runs low, and still moves to another copy after a fold" {
+@test "the ledger folds too, and still moves to another replica" {
     once desk deploy
     for n in $(seq 13); do
         restart desk/.git/strata/strong
         strata -C desk lock acquire "gate$n" >/dev/null
     done
-    try 0 -C desk pending
-    has "$output" "the ledger of this replica has used 14 of its 16 epochs"
-    strata -C desk doctor --fold-epochs
     ls -d desk/.git/strata/strong/log/*-0000fd*
 
     strata -C desk sync origin --yes
@@ -150,7 +107,6 @@ once() { try 0 -C "$1" once --key "$2" -- sh -c 'echo ran >>"$EFFECTS"'; }
     echo "first" >desk/notes.md
     strata -C desk track notes.md
     strata -C away fact set api port away
-    strata -C desk doctor --fold-epochs
     restarts desk 12
     strata -C desk sync
 
@@ -175,7 +131,6 @@ once() { try 0 -C "$1" once --key "$2" -- sh -c 'echo ran >>"$EFFECTS"'; }
 @test "a snapshot carries the folds to a new copy, and so does a backup" {
     printf 'one\ntwo\n' >desk/notes.md
     strata -C desk track notes.md
-    strata -C desk doctor --fold-epochs
     restarts desk 20
     printf 'one\nthree\n' >desk/notes.md
     strata -C desk append notes.md four
@@ -207,7 +162,6 @@ once() { try 0 -C "$1" once --key "$2" -- sh -c 'echo ran >>"$EFFECTS"'; }
 }
 
 @test "a log that forked is repaired across a fold" {
-    strata -C desk doctor --fold-epochs
     restarts desk 20
     strata -C desk sync origin --yes
     cp -a desk/.git/strata saved
@@ -225,7 +179,6 @@ once() { try 0 -C "$1" once --key "$2" -- sh -c 'echo ran >>"$EFFECTS"'; }
 }
 
 @test "the doctor finds and restores changed lines behind a fold, and in one" {
-    strata -C desk doctor --fold-epochs
     restarts desk 20
     sed -i 's/"port"/"trop"/; s/"fold":true/"fold":trop/' desk/.git/strata/log/*-{0001,0000fd}*/*
     try 1 -C desk doctor
@@ -240,7 +193,6 @@ once() { try 0 -C "$1" once --key "$2" -- sh -c 'echo ran >>"$EFFECTS"'; }
     strata init --new jobs
     strata -C jobs merge-state "$PWD/desk"
     "$MANY_COPIES" 1 9000 jobs/.strata
-    strata -C desk doctor --fold-epochs
     strata -C desk merge-state "$PWD/jobs"
     same "$(folds_in desk) $(strata -C desk count jobs)" "3 9000"
 
@@ -269,11 +221,10 @@ patiently() { eventually "$@" || eventually "$@" || eventually "$@"; }
     once desk deploy
 
     strata -C desk merge-state "$PWD/jobs"
-    try 0 -C desk doctor --fold-epochs
     same "$(folds_in desk)" 1
     strata -C desk count jobs +1
     patiently jobs_on_pi 2101
-    same "$(jq .format pi/.strata/identity)" 3
+    (($(folds_in pi .strata) >= 1))
 
     strata -C pi fact set api port 2
     patiently port_on_desk 2

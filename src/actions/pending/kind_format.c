@@ -2,7 +2,8 @@
 #include "actions/output/print_lines.h"
 #include "actions/pending/cases_internal.h"
 #include "api/internal/workspace_format.h"
-#include "base/pure/buffer.h"
+#include "base/os/env.h"
+#include "base/util/text_scan.h"
 
 #include <sys/param.h>
 

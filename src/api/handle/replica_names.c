@@ -2,6 +2,7 @@
  * <state>/names has lines of <16 hex> <name>. It is appended to and may lose a line. */
 #include "api/handle/handle.h"
 
+#include "base/os/file_replace.h"
 #include "engine/core/ephemeral.h"
 
 #include <inttypes.h>

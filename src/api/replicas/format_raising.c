@@ -9,6 +9,8 @@
 #include "engine/store/log/lanes.h"
 #include "engine/strong/rules/cluster_state.h"
 
+#include <stdio.h>
+
 #define EARLIER_FORMAT 4
 
 /* --- raising ---------------------------------------------------------------------------------- */

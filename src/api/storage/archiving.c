@@ -238,11 +238,7 @@ int st_archive_rule_set(strata *s, const strata_archive_rule *rule, bool drops_v
 
 bool st_archive_default_is_wanted(strata *s)
 {
-    const char *names;
-    size_t old_count = 0;
-    if (st_log_is_ephemeral(&s->log) || has_rule_file(s))
-        return false;
-    return find_old_replicas(s, &names, &old_count) == STRATA_OK && old_count == 0;
+    return !st_log_is_ephemeral(&s->log) && !has_rule_file(s);
 }
 
 /* Unlike strata_archive_rule_set(), this leaves alone the rule that an operator has set for ephemeral clones. */

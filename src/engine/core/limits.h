@@ -33,7 +33,9 @@
 
 /* Writers that a workspace with folds can have. The head of a snapshot has a line for each, and must
  * fit one blob of 32 MB. A letter between machines has one too, and must fit 16 MB. */
+#ifndef ST_FOLDED_EPOCHS_MAX /* a test has fewer */
 #define ST_FOLDED_EPOCHS_MAX 100000
+#endif
 
 /* Entries of a vector in memory. Copies that do not know of each other may all use the last epochs. */
 #define ST_WRITERS_MAX (128 * 1024)

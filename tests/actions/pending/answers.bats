@@ -360,7 +360,7 @@ provoke_landing() {
     json ".data.case | .id == \"$id\" and (.evidence.text | contains(\"another-missing-tool\"))"
 }
 
-# The other copy does not know the rule, as an older Strata would not.
+# The rule has not reached the other replica yet.
 provoke_unlanded() {
     load ../../support/lander
     in_repository

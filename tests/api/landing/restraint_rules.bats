@@ -73,7 +73,7 @@ setup() {
     person 0 rules --confine
     add_tasks 1
     echo '{"task":1,"state":"done","landed":"on main"}' | python3 -B "$BATS_TEST_DIRNAME/../../actions/audit/forge.py"
-    has "$(strata pending)" "an older Strata finished task 1 without its confinement or its guards"
+    has "$(strata pending)" "task 1 was finished without its confinement or its guards"
 
     person 0 landing waive 1
     try 0 pending --json

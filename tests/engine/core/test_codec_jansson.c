@@ -356,6 +356,7 @@ static void random_op(struct st_op *op)
         break;
     case ST_OP_VERSION:
         op->value = ST_STR("0.2.0");
+        op->format = random_dot().counter % 2 == 0 ? ST_FORMAT_NUMBER : 0;
         break;
     case ST_OP_SAVE:
         op->has_at = true;
@@ -512,6 +513,10 @@ static void require_op(const json_t *json, const struct st_op *op)
     }
     if (op->kind == ST_OP_VERSION || op->kind == ST_OP_SAVE) {
         require_string(json_object_get(json, "v"), op->value);
+        keys++;
+    }
+    if (op->format != 0) {
+        REQUIRE(json_integer_value(json_object_get(json, "format")) == op->format);
         keys++;
     }
     if (op->kind == ST_OP_EDIT)

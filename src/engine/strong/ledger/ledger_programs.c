@@ -1,7 +1,9 @@
 /* ledger_programs.c - see ledger_programs.h. */
 #include "engine/strong/ledger/ledger_programs.h"
 
+#include "base/util/text_scan.h"
 #include "engine/strong/ledger/ledger_internal.h"
+#include "engine/strong/ledger/rewrite.h"
 #include "engine/strong/ledger/rewritten_entries.h"
 
 #include <stdio.h>

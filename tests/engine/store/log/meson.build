@@ -15,7 +15,11 @@ test('kill-log', executable('kill_log', 'kill_log.c', objects: small_log, depend
   timeout: 300, priority: 80)
 
 # Few epochs are allowed.
+low_limit = declare_dependency(dependencies: library_test, compile_args: '-DST_FOLDED_EPOCHS_MAX=8',
+  sources: files('../../../../src/engine/store/log/log_epoch.c', '../../../../src/api/epochs.c'))
+test('epochs', executable('test_epochs', 'test_epochs.c', dependencies: low_limit), timeout: 120)
+
+# Few epochs are listed, so that folds come early.
 few_epochs = declare_dependency(sources: '../../../../src/engine/store/log/log_epoch_folding.c', dependencies: library_test,
   compile_args: ['-DST_EPOCHS_MAX=8', '-DST_RECENT_EPOCHS=2'])
-test('epochs', executable('test_epochs', 'test_epochs.c', dependencies: few_epochs), timeout: 120)
 test('folds', executable('test_folds', 'test_folds.c', dependencies: few_epochs), env: in_memory, timeout: 600)

@@ -1,4 +1,4 @@
-/* test_folds.c - folds, in a build that allows ST_EPOCHS_MAX epochs without them, and so folds often. */
+/* test_folds.c - folds, in a build whose contexts list at most ST_EPOCHS_MAX epochs, and which so folds often. */
 #include "support/lib_world.h"
 
 #include <stdlib.h>
@@ -10,16 +10,9 @@ static void count_one(const char *name)
     strata_close(s);
 }
 
-static void fold(const char *name)
+static void count_in_a(void)
 {
-    strata *s = world_open(name, "ann");
-    ok(s, strata_epochs_fold(s));
-    strata_close(s);
-}
-
-static void fold_a(void)
-{
-    fold("a");
+    count_one("a");
 }
 
 static void set_port(const char *name, const char *value)
@@ -54,26 +47,19 @@ static void is_healthy(const char *name)
     strata_close(s);
 }
 
-/* Makes a copy with ST_EPOCHS_MAX epochs. The first has set the port, and each has counted 1. */
-static void use_all_epochs(const char *name)
+/* The first epoch sets the port, and each counts 1. */
+static void use_epochs(const char *name, int count)
 {
     world_init(name);
     set_port(name, "first");
-    for (int i = 0; i < ST_EPOCHS_MAX; i++, world_boot++)
+    for (int i = 0; i < count; i++, world_boot++)
         count_one(name);
-
-    strata *s = world_open(name, "ann");
-    expect_code(s, world_write(s, STRATA_COUNT, "written", NULL, "1", NULL), STRATA_READ_ONLY);
-    strata_close(s);
 }
 
-static void test_one_call_at_the_limit_serves_many_restarts(void **state)
+static void test_restarts_go_on_without_a_command(void **state)
 {
     (void)state;
-    use_all_epochs("a");
-    fold("a");
-    for (int i = 0; i < 5 * ST_EPOCHS_MAX; i++, world_boot++)
-        count_one("a");
+    use_epochs("a", 6 * ST_EPOCHS_MAX);
     assert_int_equal(world_counted("a"), 6 * ST_EPOCHS_MAX);
 
     /* Only a fold says that this write knows the first one. */
@@ -85,26 +71,27 @@ static void test_one_call_at_the_limit_serves_many_restarts(void **state)
     world_run("cat a/.strata/log/*/* | awk -F , 'NF > %d { exit 1 }'", 5 * ST_EPOCHS_MAX);
 }
 
+/* Each epoch has its own threshold. So the number of epochs varies, and some of them write a fold. */
 static void test_a_kill_or_a_power_failure_at_any_step(void **state)
 {
     (void)state;
     bool killed = true;
     uint64_t strike = 0;
     while (killed) {
-        for (int power_fails = 0; power_fails <= 1; power_fails++) {
+        for (int variant = 0; variant < 8; variant++) {
+            int epochs = 4 + variant / 2;
+            bool power_fails = variant % 2 == 1;
             world_run("rm -rf a");
-            use_all_epochs("a");
+            use_epochs("a", epochs);
             if (power_fails)
                 world_power_watch("a");
-            killed = world_killed(fold_a, strike + 1, 0);
+            killed = world_killed(count_in_a, strike + 1, 0);
             if (power_fails)
                 world_power_fail("a", strike % 2 == 0);
-            assert_int_equal(world_counted("a"), ST_EPOCHS_MAX);
+            assert_in_range(world_counted("a"), epochs + !killed, epochs + 1);
 
-            fold("a");
             set_port("a", "last");
             assert_int_equal(port_values("a"), 1);
-            assert_int_equal(world_counted("a"), ST_EPOCHS_MAX);
             is_healthy("a");
         }
         strike++;
@@ -120,7 +107,6 @@ static void test_a_copy_that_was_away_merges(void **state)
     world_merge("away", "a");
     set_port("away", "unseen");
     set_port("a", "first");
-    fold("a");
     for (int i = 0; i < 3 * ST_EPOCHS_MAX; i++, world_boot++)
         count_one("a");
 
@@ -129,27 +115,10 @@ static void test_a_copy_that_was_away_merges(void **state)
     assert_int_equal(port_values("a"), 2);
     world_merge("away", "a");
     world_same_digest("a", "away");
-    world_run("grep -q '^{\"format\":3,' away/.strata/identity");
 
     set_port("away", "settled");
     world_merge("a", "away");
     assert_int_equal(port_values("a"), 1);
-}
-
-static void test_without_folds_too_many_epochs_are_not_received(void **state)
-{
-    (void)state;
-    use_all_epochs("a");
-    world_init("b");
-    strata *s = world_open("b", "ann");
-    expect_code(s, strata_merge_state(s, world_path("a"), false, &(strata_merge_result){0}),
-                STRATA_LIMIT);
-    assert_non_null(strstr(strata_last_error(s)->hint, "--fold-epochs"));
-    strata_close(s);
-
-    fold("b");
-    world_merge("b", "a");
-    assert_int_equal(world_counted("b"), ST_EPOCHS_MAX);
 }
 
 /* --- against a model -------------------------------------------------------------------------- */
@@ -212,7 +181,6 @@ static void run_model(uint64_t seed, bool with_archives)
         world_init(names[i]);
         if (i > 0)
             world_merge(names[i], "a");
-        fold(names[i]);
     }
 
     for (int step = 0; step < 120 && m.write_count < WRITES_MAX; step++) {
@@ -260,10 +228,9 @@ int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
     const struct CMUnitTest tests[] = {
-        TEST(test_one_call_at_the_limit_serves_many_restarts),
+        TEST(test_restarts_go_on_without_a_command),
         TEST(test_a_kill_or_a_power_failure_at_any_step),
         TEST(test_a_copy_that_was_away_merges),
-        TEST(test_without_folds_too_many_epochs_are_not_received),
         TEST(test_copies_that_fold_and_archive_agree_with_a_model),
     };
     return cmocka_run_group_tests_name("folds", tests, NULL, NULL);

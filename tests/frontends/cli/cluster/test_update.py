@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A cluster that version 0.4.0 made is updated one machine at a time, and then gets pinned keys."""
+"""A cluster of the real 0.11.0 is upgraded one machine at a time, and then its format number rises."""
 
 import itertools
 import os
@@ -11,24 +11,22 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Iterator
 
-from clusters import (PATIENT, address_of, advice, await_fact, await_members, await_plain_copy, boot, done, holders,
-                      invite, join, private_dir, refused, run, start, status, take)
+from clusters import (PATIENT, await_fact, await_members, boot, done, holders, join, lock, run, start, status, take)
 from machines import Machine, Site, wait_for
-from saved_keys import SavedKeys
 
 ROUNDS_PER_STEP = int(os.environ.get("STRATA_UPDATE_ROUNDS", 2))
 
 
 def build_old_release() -> Path:
     """The directory of its two programs. The tests inherit it from the first process."""
-    if "STRATA_OLD_0_4" not in os.environ:
+    if "STRATA_OLD" not in os.environ:
         script = Path(__file__).resolve().parents[3] / "compat/build-old.sh"
         place = Path(sys.argv[1]).resolve().with_name("old")
-        built = subprocess.run([script, place, "0.4.0"], stdout=subprocess.PIPE, text=True)
+        built = subprocess.run([script, place], stdout=subprocess.PIPE, text=True)
         if built.returncode != 0:
             sys.exit(built.returncode)
-        os.environ["STRATA_OLD_0_4"] = built.stdout.strip()
-    return Path(os.environ["STRATA_OLD_0_4"]).parent
+        os.environ["STRATA_OLD"] = built.stdout.strip()
+    return Path(os.environ["STRATA_OLD"]).parent
 
 
 def install(machine: Machine, source: Path) -> None:
@@ -56,7 +54,26 @@ def update(machine: Machine) -> None:
     old = status(machine)["service"]["cluster_pid"]
     install(machine, machine.site.home / "bin")
     wait_for("a new service", lambda: status(machine)["service"]["cluster_pid"] not in (None, old))
-    wait_for("its return", lambda: "pin-keys" in advice(machine) and status(machine)["available"])
+    wait_for("its return", lambda: status(machine)["available"])
+
+
+def format_of(machine: Machine) -> int:
+    """0.11.0 does not show it."""
+    return int(machine.ask("status").get("format", 4))
+
+
+def laggards(machine: Machine) -> set[str]:
+    items = [item for item in machine.ask("pending")["cases"] if item["subject"] == "format"]
+    return {one["name"] for item in items for one in item["evidence"]["behind"]}
+
+
+def notes(machine: Machine) -> list[str]:
+    machine.ask("status")
+    return sorted(done(machine.run("cat", "notes.md")).splitlines())
+
+
+def add_note(machine: Machine, line: str) -> None:
+    done(machine.run("sh", "-c", 'echo "$0" >>notes.md', line))
 
 
 class Load:
@@ -141,46 +158,52 @@ class Load:
 def update_under_load(site: Site) -> None:
     a, b, c, laptop = old_cluster(site, "a", "b", "c", "laptop")
     await_members(a, b, c)
-    token = take(b, "from 0.4.0")
+    token = take(b, "from 0.11.0")
     load = Load(site, [a, b, laptop])
     with load.running():
         load.await_progress()
-        for machine in (b, a, laptop, c):
+        for machine in (b, a, laptop):
             update(machine)
             await_members(a, b, c)
             load.await_progress()
-            if machine is b:
-                refused(b.strata("cluster", "pin-keys", *PATIENT), 3, "does not know the key of a")
-        wait_for("the command", lambda: b.strata("cluster", "pin-keys", *PATIENT).status == 0)
+        wait_for("one machine that is behind", lambda: laggards(b) == {"c"})
+        assert all(format_of(machine) == 4 for machine in (a, b, laptop))
+
+        # The power fails in the middle of the last upgrade.
+        install(c, site.home / "bin")
+        c.power_off()
+        boot(c)
         await_members(a, b, c)
         load.await_progress()
+
+    wait_for("the raise", lambda: all(format_of(machine) == 5 for machine in (a, b, c, laptop)))
     load.check(c)
-    assert holders(c)["from 0.4.0"] == "b" and take(c, "pinned") > token
-    assert not any((private_dir(machine) / "ca.key").exists() for machine in (a, b, c, laptop))
-
-    with SavedKeys(laptop, a, b, c).are_locked_out_by_this():
-        assert c.ask("cluster", "leave", "laptop", *PATIENT)["locked_out"]
-    await_plain_copy(laptop)
-    take(a, "without laptop")
+    assert holders(c)["from 0.11.0"] == "b" and take(c, "later") > token
 
 
-def pinning_locks_out_who_left_before(site: Site) -> None:
-    (box, laptop), absent = old_cluster(site, "box", "laptop"), site.add("absent")
+def a_machine_is_off_until_after_the_raise(site: Site) -> None:
+    box, laptop = old_cluster(site, "box", "laptop")
+    add_note(box, "first")
+    box.ask("track", "notes.md")
+    wait_for("the file", lambda: laptop.strata("track", "notes.md").status == 0 and notes(laptop) == ["first"])
+    laptop.power_off()
+
     update(box)
-    join(absent, box, "--guest")
-    with SavedKeys(laptop, box).are_locked_out_by_this():
-        answer = box.strata("--json", "cluster", "leave", "laptop", *PATIENT)
-        assert not answer.data["locked_out"] and "laptop is not locked out" in answer.err, answer
-        await_plain_copy(laptop)
-        absent.power_off()
-        refused(box.run(box.program, "cluster", "pin-keys", env={"CLAUDECODE": "1"}), 4, "needs an operator")
-        box.ask("cluster", "pin-keys", *PATIENT)
-    assert "pin-keys" not in advice(box)
+    assert laggards(box) == {"laptop"}
+    done(box.at_terminal("format", "raise"))
+    add_note(box, "after the raise")
+    take(box, "before the return")
 
-    refused(laptop.strata("cluster", "join", invite(box, "laptop"), *address_of(laptop)), 6, "needs a newer Strata")
-    boot(absent)
-    take(absent, "without an invitation")
+    boot(laptop)
+    add_note(laptop, "while behind")
+    wait_for("the request to upgrade", lambda: "newer Strata" in lock(laptop, "too old").out)
+    assert "too old" not in holders(box)
+
+    update(laptop)
+    expected = ["after the raise", "first", "while behind"]
+    wait_for("all edits", lambda: notes(box) == expected and notes(laptop) == expected)
+    take(laptop, "upgraded")
 
 
 OLD = build_old_release()
-run(update_under_load, pinning_locks_out_who_left_before)
+run(update_under_load, a_machine_is_off_until_after_the_raise)

@@ -386,13 +386,13 @@ class Upkeep(World):
         self.assertEqual((box.locks(), box.call("state")), (["known"], "newer"))
         box.refuses("version", "force")
 
-    def test_the_level_rises_when_all_machines_know_it(self) -> None:
+    def test_no_entry_is_ordered_below_the_level_of_its_format(self) -> None:
         desk, _ = self.pair()
-        self.guard(0)
-        for level in (0, 1):
-            self.put(f"m/{7:016x}", f"{7:016x} {level:016x} " + f"{0:016x} " * 5)
-            desk.call("announce", "upkeep")
-            self.assertEqual(int(max(self.keys("e").items())[1][:16], 16), level)
+        for call in ("upkeep", "lock=a"):
+            self.guard(1)
+            desk.call("announce", call)
+            guards = {key: value for key, value in self.keys("e").items() if key.endswith(f"/{0:016x}")}
+            self.assertEqual(int(max(guards.items())[1][:16], 16), 2)
 
     def test_a_full_quota(self) -> None:
         self.etcd.kill()
