@@ -29,7 +29,7 @@ bool st_archive_rule_drops_versions(strata *s);
 uint64_t st_archive_rule_pause_ms(strata *s, const strata_archive_rule *rule);
 
 /* The default rule has the default age, and keeps all history. It is not wanted if this replica has a rule,
- * an operator has turned that off, the clone is ephemeral, or another replica cannot read a snapshot. */
+ * an operator has turned that off, or the clone is ephemeral. */
 bool st_archive_default_is_wanted(strata *s);
 int st_archive_default_add(strata *s);
 /* An operator's rule stays. */
