@@ -176,7 +176,7 @@ int st_format_raise_now(strata *s, bool *has_raised)
     if (code != STRATA_OK || st_format_is_current(s))
         return code;
 
-    bool is_shared = strata_ledger_is_shared(s);
+    bool is_shared = st_lib_ledger_open(s) == STRATA_OK && st_ledger_is_shared(s->ledger);
     if (is_shared)
         code = st_lib_ledger_code(s, st_ledger_confirm(s->ledger));
     if (code == STRATA_OK)

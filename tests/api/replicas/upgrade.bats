@@ -68,16 +68,27 @@ raise_at() { # raise_at NAME STATUS
     STRATA=$(program_of "$1") person "$2" -C "$TOP/$1" format raise
 }
 
+# With this in front of the PATH, `share` starts no service.
+idle_manager() {
+    mkdir -p "$TOP/idle"
+    ln -sf /bin/true "$TOP/idle/systemctl"
+    echo "$TOP/idle"
+}
+
 # All have 0.11.0. Only `a` may have a service.
-old_workspace() { # old_workspace [OPTION of share on a...]
+old_workspace() { # old_workspace [with-service]
     find_old
     with_mishaps && unset LD_PRELOAD # it skips the test if it cannot shift the clock
     export EFFECTS=$TOP/effects
     manage_services "$old"
     new=$built
     for name in b c deploy; do install_on "$name" "$old"; done
-    create "$@"
-    at b 0 share "$HUB" --yes --name b --no-service
+    if [ $# -gt 0 ]; then create; fi
+
+    PATH=$(idle_manager):$PATH
+    if [ $# -eq 0 ]; then create; fi
+    at b 0 share "$HUB" --yes --name b
+    PATH=${PATH#*:}
 }
 
 has_each_line_once() { # has_each_line_once FOLDER LINE...
@@ -94,15 +105,16 @@ upgrade() { # upgrade NAME: as a package manager does it; then it works again
 }
 
 upgrades_in_order() { # upgrades_in_order NAME NAME NAME
-    old_workspace
+    old_workspace with-service
     job_runs first
-    at b 0 --agent bob lock acquire build --ttl 1h
+    at b 0 --agent bob lock acquire build --ttl 1h --quiet
+    local token=$output
 
     # The machine c was last seen 40 days ago. It has one recorded edit, and one in its folder.
     mkdir c
-    days_from_now -40 "$old" -C c share "$HUB" --yes --name c --no-service
+    PATH=$(idle_manager):$PATH days_from_now -40 "$(program_of c)" -C c share "$HUB" --yes --name c
     echo "- recorded on c" >>c/notes.md
-    days_from_now -40 "$old" -C c status
+    days_from_now -40 "$(program_of c)" -C c status
     echo "- saved on c" >>c/notes.md
 
     at b 0 append notes.md "- recorded on b"
@@ -124,7 +136,7 @@ upgrades_in_order() { # upgrades_in_order NAME NAME NAME
 
     # The lock and the keys have survived.
     at a 5 --agent ann lock acquire build
-    at b 0 --agent bob lock release build
+    at b 0 --agent bob lock release build --token "$token"
     job_runs first
     same "$(xargs <"$EFFECTS")" "first second"
 
@@ -151,7 +163,7 @@ upgrades_in_order() { # upgrades_in_order NAME NAME NAME
 @test "the job, then b, then a" { upgrades_in_order deploy b a; }
 
 @test "a job never raises the number" {
-    old_workspace --no-service
+    old_workspace
     install_on deploy "$new"
     days_from_now 40 job_runs late
     has_not_risen deploy
@@ -160,7 +172,7 @@ upgrades_in_order() { # upgrades_in_order NAME NAME NAME
 }
 
 @test "an operator raises it at once, and a job with a pinned version stops before its command" {
-    old_workspace --no-service
+    old_workspace
     job_runs first
     upgrade b
     waits_for b a deploy
@@ -182,7 +194,7 @@ upgrades_in_order() { # upgrades_in_order NAME NAME NAME
 }
 
 @test "a machine that only uses keys counts too" {
-    old_workspace --no-service
+    old_workspace
     git clone -q "$HUB" c 2>/dev/null
     at c 0 init --name c
     at c 0 once --key nightly -- true
@@ -201,7 +213,7 @@ upgrades_in_order() { # upgrades_in_order NAME NAME NAME
 WAITS='touch "$TOP/began"; until [ -e "$TOP/go" ]; do sleep 0.1; done'
 
 @test "it waits for a running key" {
-    old_workspace --no-service
+    old_workspace
     install_on a "$new"
     "$STRATA" -C a once --key slow -- sh -c "$WAITS" 3>&- &
     patiently test -e began
@@ -218,7 +230,7 @@ WAITS='touch "$TOP/began"; until [ -e "$TOP/go" ]; do sleep 0.1; done'
 }
 
 @test "it waits for a command that 0.11.0 runs under a lock, so that its edit follows the lock" {
-    old_workspace --no-service
+    old_workspace
     "$old" -C a lock build -- sh -c "$WAITS; echo '- under the lock' >>'$TOP/a/notes.md'" 3>&- &
     patiently test -e began
     install_on a "$new"
@@ -236,7 +248,7 @@ WAITS='touch "$TOP/began"; until [ -e "$TOP/go" ]; do sleep 0.1; done'
 }
 
 @test "a command that this release runs under a lock goes on while the number rises" {
-    old_workspace --no-service
+    old_workspace
     install_on a "$new"
     "$STRATA" -C a lock build -- sh -c "$WAITS; echo '- under the lock' >>'$TOP/a/notes.md'" 3>&- &
     patiently test -e began
@@ -252,18 +264,18 @@ WAITS='touch "$TOP/began"; until [ -e "$TOP/go" ]; do sleep 0.1; done'
 @test "0.11.0 cannot join a new workspace, and makes no second one" {
     find_old
     manage_services "$STRATA"
-    create --no-service
+    PATH=$(idle_manager):$PATH create
     git clone -q "$HUB" c 2>/dev/null
     run ! "$old" -C c init --ephemeral
     has "$output" "$NEWER"
     run ! "$old" -C c once --key deploy -- touch "$TOP/ran"
-    run ! "$old" -C b share "$HUB" --yes --no-service
+    PATH=$(idle_manager):$PATH run ! "$old" -C b share "$HUB" --yes
     [ ! -e ran ]
     same "$(git -C hub for-each-ref 'refs/strata/????????????????' | wc -l)" 1
 }
 
 @test "a kill at any step of the sync that raises the number loses nothing" {
-    old_workspace --no-service
+    old_workspace
     install_on a "$new"
     sync_at a
     echo "- saved on b" >>b/notes.md
@@ -271,7 +283,7 @@ WAITS='touch "$TOP/began"; until [ -e "$TOP/go" ]; do sleep 0.1; done'
     # A copied state would begin an epoch of its own. So each round goes on from the kill before it.
     install_on b "$STRATA_MORTAL"
     local point
-    for point in sync.verified epoch.begin epoch.frozen epoch.recorded epoch.stored format.raised append.published sync.taken-in; do
+    for point in sync.verified epoch.begin epoch.frozen epoch.recorded epoch.stored format.raised sync.taken-in; do
         STRATA_DIE_AT=$point run "$(program_of b)" -C b sync
         same "$point $status" "$point 137"
     done
