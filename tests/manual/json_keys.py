@@ -144,6 +144,7 @@ def health(story):
     story.define("Totals", status["tasks"], "`tasks` of `status`")
     story.define("Finding", story.row("doctor")["findings"][0], "`findings` of `doctor`")
     story.row("doctor --fold-epochs")
+    story.row("format raise", person=True)
     story.row("audit")
     story.row("audit --landing")
     story.row("redact")

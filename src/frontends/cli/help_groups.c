@@ -75,6 +75,7 @@ static const struct {
     {"coordinator", "show where the ledger is, or move it"},
     {"dep",         "add or remove a dependency between two tasks"},
     {"fact",        "set, get, list or remove facts"},
+    {"format",      "finish an upgrade without waiting for the others"},
     {"landing",     "show the merge queue, and help work that does not land"},
     {"notify",      "send events to a command or an address"},
     {"op",          "inspect or settle once-only operations, or run one step by step"},

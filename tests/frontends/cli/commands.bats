@@ -166,7 +166,8 @@ answers() {
     printf '%s\n' once work lock mcp hook merge-driver serve watch completion help "op settle" "op approve" \
         top "notify add" "notify remove" "notify test" "landing add" "landing retry" "landing waive" \
         spend "budget remove" "budget confirm" "budget ack" "op machine-off" \
-        "op reject" "op again" "op accept" "coordinator move" "coordinator clear" "coordinator ack" >>answered
+        "op reject" "op again" "op accept" "coordinator move" "coordinator clear" "coordinator ack" \
+        "format raise" >>answered
     strata help --man strata | sed -n '/^\.Ss Commands/,/^\.El/s/^\.It Cm \([a-z -]*\).*/\1/p' | sed 's/ *$//' |
         sort >commands
     same "$(sort -u answered | comm -3 commands -)" ""
