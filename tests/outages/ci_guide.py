@@ -260,7 +260,7 @@ def check_deployments(project: Project) -> None:
 
     cancelled = cancellation(project)
     refs = project.at_desk("git ls-remote origin 'refs/strata/*'").splitlines()
-    assert len([ref for ref in refs if not re.search("/(ledger|f{15}.)$", ref)]) == 1, f"a job has left a ref: {refs}"
+    assert len([ref for ref in refs if not ref.endswith("/ledger")]) == 1, f"a job has left a ref: {refs}"
 
     project.at_desk("strata op prune --older-than=1ms")
     assert "pruned" in project.job(first)

@@ -545,10 +545,10 @@ static void check_largest_history(struct replica *r)
         assert_true(all.count > 0 && strcmp(all.list[0].path, STATE_FILE) == 0);
 }
 
-/* Each replica has one ref. The two others tell old releases that snapshots are in use. */
+/* Each replica has one ref. */
 static void check_refs(const char *repository)
 {
-    world_run("git -C %s for-each-ref --format='%%(refname)' | grep -v '/fffffffffffffff.$' | "
+    world_run("git -C %s for-each-ref --format='%%(refname)' | "
               "sed 's/-[0-9]*$//' | sort | uniq -d | tee twice && [ ! -s twice ]",
               repository);
 }

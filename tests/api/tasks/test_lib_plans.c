@@ -265,7 +265,7 @@ static void test_a_rejection_on_another_copy_reaches_the_ledger(void **state)
     assert_string_equal(task("1").state, "claimed");
 }
 
-static void test_a_needed_commit_survives_a_power_cut(void **state)
+static void test_a_commit_survives_a_power_cut(void **state)
 {
     strata_task_details d = {.size = sizeof d};
     (void)state;
@@ -273,8 +273,6 @@ static void test_a_needed_commit_survives_a_power_cut(void **state)
               "--allow-empty -m first");
     world_power_watch("w");
     add((strata_rules){0});
-    add((strata_rules){0});
-    ok(ann, strata_task_depend(ann, "2", "1", false, NULL));
     ok(ann, done(ann, "1"));
     strata_close(ann);
     strata_close(bob);
@@ -352,7 +350,7 @@ int main(void)
         T(test_a_checkpoint_does_not_break_a_limit),
         T(test_a_limit_holds_under_races),
         T(test_a_rejection_on_another_copy_reaches_the_ledger),
-        T(test_a_needed_commit_survives_a_power_cut),
+        T(test_a_commit_survives_a_power_cut),
         T(test_an_imported_link_has_no_meaning_for_plans),
         T(test_moves_give_the_order_of_a_list),
     };

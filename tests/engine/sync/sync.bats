@@ -152,6 +152,23 @@ load ../../support/sync_helpers
     same "$(git -C hub for-each-ref --format='%(refname)' | grep -cv '^refs/strata/')" 1
 }
 
+@test "the two refs without records that a remote may have are skipped" {
+    local blob tree commit
+    clone a
+    "$STRATA" init --name a a >/dev/null
+    write a x 1
+    blob=$(echo '{"format":2}' | git -C hub hash-object -w --stdin)
+    tree=$(printf '100644 blob %s\tstrata\n' "$blob" | git -C hub mktree)
+    commit=$(git -C hub commit-tree -m signpost "$tree")
+    git -C hub update-ref refs/strata/fffffffffffffffe "$commit"
+    git -C hub update-ref refs/strata/ffffffffffffffff "$commit"
+
+    try_in 0 a sync origin --yes
+    hasnt "$output$stderr" newer
+    try_in 0 a status --json
+    json '.data.replicas | length == 1'
+}
+
 @test "without consent nothing is sent, and the answer says how many records it would be" {
     clone a
     "$STRATA" init --name a a >/dev/null

@@ -137,8 +137,6 @@ class MissingProgram(World):
         settings = json.loads(self.gemini.read_text())
         self.assertEqual(settings["hooks"]["AfterAgent"][1:], [own])
 
-        settings["hooks"]["AfterAgent"].append(old)  # as an older program adds it again
-        self.gemini.write_text(json.dumps(settings))
         self.sh("strata uninit --yes")
         self.assertEqual(json.loads(self.gemini.read_text()), {"hooks": {"AfterAgent": [own]}})
 
