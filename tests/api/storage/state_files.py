@@ -49,13 +49,13 @@ TABLE = [
     Row("state/once-tools", "does not agree with the rules"),
     Row("state/redacted", "redaction is unfinished", ["removed"]),
     *(Row(f"state/{name}") for name in [
-        "once-tools.seal", "landing-texts", "index-12.db*", "schedule", "rewritten", "backups", "version", "volume", "unused",
+        "once-tools.seal", "landing-texts", "index-12.db*", "schedule", "rewritten", "backups", "version", "volume", "unused", "migrated",
         "witness/*", "*.lock", "agents/*", "board/*", "reads/*", "sessions/*", "told-*/*", "views/lock", "output/*",
         "views/git-index", "views/git-position", "views/grants/*",
         "strong/index-12.db*", "strong/claims/*", "strong/run/*", "strong/witness/*", "strong/volume", "strong/unused"]),
     *(Row(f"user/{name}") for name in [
         "serve/*/notify/*.added", "serve/*/notify/*.progress", "serve/*/notify/last", "serve/*/notify/lock",
-        "serve/*/notify/sender", "slots/*", "trees/*"]),
+        "serve/*/notify/sender", "slots/*", "trees/*", "migrated"]),
 ]
 
 
