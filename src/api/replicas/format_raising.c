@@ -8,6 +8,7 @@
 #include "base/os/trace.h"
 #include "engine/store/log/lanes.h"
 #include "engine/strong/rules/cluster_state.h"
+#include "engine/sync/sync.h"
 
 #include <stdio.h>
 
@@ -82,13 +83,6 @@ static void review_quietly(strata *s, enum contact contact)
     s->error = error;
 }
 
-static int stop_at_remote(void *has_remote, const char *remote)
-{
-    (void)remote;
-    *(bool *)has_remote = true;
-    return 1;
-}
-
 static bool is_alone(strata *s)
 {
     bool has_joined = s->log.identity.number_suffix[0] != '\0';
@@ -99,8 +93,9 @@ static bool is_alone(strata *s)
         st_exists(st_path_in(s->log.dir, ST_CLUSTER_DIR "/" ST_CLUSTER_LEDGER_FILE).text))
         return false;
 
-    bool has_remote = false;
-    return strata_sync_remotes(s, stop_at_remote, &has_remote) == STRATA_OK && !has_remote;
+    ST_AUTO(st_buf_release) struct st_buf remotes = st_buf_new();
+    struct st_fault ignored;
+    return st_sync_remotes(&s->log, &remotes, &ignored) == ST_OK && remotes.n == 0;
 }
 
 void st_format_review_if_alone(strata *s)

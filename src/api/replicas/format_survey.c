@@ -16,7 +16,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-struct sighting {
+struct program_sighting {
     uint64_t replica; /* 0: a job */
     char job[ST_AGENT_SIZE_MAX + 1];
     char version[24]; /* "": not reported */
@@ -26,15 +26,15 @@ struct sighting {
     bool has_old_process;
 };
 
-struct survey {
+struct format_search {
     strata *s;
     uint64_t since_ms;
-    struct sighting *list;
+    struct program_sighting *list;
     size_t count, cap;
     struct st_format_survey *out;
 };
 
-static enum st_code add(struct survey *k, struct sighting seen)
+static enum st_code add(struct format_search *k, struct program_sighting seen)
 {
     if (!st_grow(&k->list, &k->cap, k->count + 1, sizeof *k->list))
         return ST_NO_MEMORY;
@@ -42,7 +42,7 @@ static enum st_code add(struct survey *k, struct sighting seen)
     return ST_OK;
 }
 
-static void set_version(struct sighting *seen, struct st_str version)
+static void set_version(struct program_sighting *seen, struct st_str version)
 {
     (void)snprintf(seen->version, sizeof seen->version, "%.*s", (int)version.n, version.p);
     seen->is_current = !st_version_is_older(version, ST_STR(ST_FORMAT_RELEASE));
@@ -52,11 +52,12 @@ static void set_version(struct sighting *seen, struct st_str version)
 
 static enum st_code add_request(void *arg, const struct st_program_request *request)
 {
-    struct survey *k = arg;
-    struct sighting seen = {.replica = request->machine,
-                            .time_ms = request->time_ms,
-                            .is_current = request->is_current,
-                            .has_old_process = request->holds_lease && !request->is_current};
+    struct format_search *k = arg;
+    struct program_sighting seen = {.replica = request->machine,
+                                    .time_ms = request->time_ms,
+                                    .is_current = request->is_current,
+                                    .has_old_process =
+                                        request->holds_lease && !request->is_current};
     if (seen.has_old_process && request->lock.n > 0)
         (void)snprintf(k->out->old_lock, sizeof k->out->old_lock, "%.*s", (int)request->lock.n,
                        request->lock.p);
@@ -76,7 +77,7 @@ static enum st_code add_request(void *arg, const struct st_program_request *requ
     return add(k, seen);
 }
 
-static int survey_ledger(struct survey *k)
+static int survey_ledger(struct format_search *k)
 {
     strata *s = k->s;
     if (!st_ledger_exists(s->log.env, s->log.dir))
@@ -102,7 +103,7 @@ static int survey_ledger(struct survey *k)
 
 /* --- in the records --------------------------------------------------------------------------- */
 
-static enum st_code add_replica(struct survey *k, const struct st_state *state,
+static enum st_code add_replica(struct format_search *k, const struct st_state *state,
                                 const struct st_other_replica *other)
 {
     strata *s = k->s;
@@ -114,7 +115,7 @@ static enum st_code add_replica(struct survey *k, const struct st_state *state,
     if (code != ST_OK)
         return code;
 
-    struct sighting seen = {.replica = other->replica};
+    struct program_sighting seen = {.replica = other->replica};
     set_version(&seen, version);
 
     /* An idle machine writes no record, but its service sends heartbeats. */
@@ -128,7 +129,7 @@ static enum st_code add_replica(struct survey *k, const struct st_state *state,
 }
 
 /* Each write of a job ends with "VERSION-JOB". */
-static enum st_code add_jobs_of_lane(struct survey *k, struct st_writer lane)
+static enum st_code add_jobs_of_lane(struct format_search *k, struct st_writer lane)
 {
     ST_AUTO(st_record_reading_end) struct st_record_reading reading;
     enum st_code code = ST_OK;
@@ -139,7 +140,7 @@ static enum st_code add_jobs_of_lane(struct survey *k, struct st_writer lane)
         if (last->kind != ST_OP_VERSION || r->time.ms < k->since_ms)
             continue;
 
-        struct sighting seen = {.time_ms = r->time.ms};
+        struct program_sighting seen = {.time_ms = r->time.ms};
         struct st_str job = last->value;
         set_version(&seen, st_take_until(&job, '-'));
         (void)snprintf(seen.job, sizeof seen.job, "%.*s", (int)job.n, job.p);
@@ -148,7 +149,7 @@ static enum st_code add_jobs_of_lane(struct survey *k, struct st_writer lane)
     return code;
 }
 
-static enum st_code survey_records(struct survey *k)
+static enum st_code survey_records(struct format_search *k)
 {
     const struct st_state *state;
     struct st_other_replica *others = NULL;
@@ -170,14 +171,14 @@ static enum st_code survey_records(struct survey *k)
 /* A replica may have synced without ever writing a record. */
 static enum st_code add_name(void *arg, uint64_t replica, uint64_t met_by_ms)
 {
-    struct sighting seen = {.replica = replica, .time_ms = met_by_ms, .is_name_only = true};
+    struct program_sighting seen = {.replica = replica, .time_ms = met_by_ms, .is_name_only = true};
     return st_replica_is_ephemeral(replica) ? ST_OK : add(arg, seen);
 }
 
 /* --- judging ---------------------------------------------------------------------------------- */
 
 /* Machines come first. A machine's number in the ledger has only the high half of its replica's id. */
-static int compare_subjects(const struct sighting *a, const struct sighting *b)
+static int compare_subjects(const struct program_sighting *a, const struct program_sighting *b)
 {
     uint64_t a_half = a->replica >> 32, b_half = b->replica >> 32;
     int order = st_compare_u64(&b_half, &a_half);
@@ -186,7 +187,7 @@ static int compare_subjects(const struct sighting *a, const struct sighting *b)
 
 static int by_subject_and_time(const void *first, const void *second)
 {
-    const struct sighting *a = first, *b = second;
+    const struct program_sighting *a = first, *b = second;
     int order = compare_subjects(a, b);
     if (order == 0)
         order = b->is_name_only - a->is_name_only;
@@ -194,12 +195,13 @@ static int by_subject_and_time(const void *first, const void *second)
 }
 
 /* The sightings are of one machine or job, the latest last. */
-static struct st_laggard summarize(struct survey *k, const struct sighting *list, size_t count)
+static struct st_laggard summarize(struct format_search *k, const struct program_sighting *list,
+                                   size_t count)
 {
-    const struct sighting *latest = &list[count - 1];
+    const struct program_sighting *latest = &list[count - 1];
     const char *version = "";
     bool has_old_process = false;
-    for (const struct sighting *seen = list; seen <= latest; seen++) {
+    for (const struct program_sighting *seen = list; seen <= latest; seen++) {
         has_old_process |= seen->has_old_process;
         if (seen->version[0] != '\0' && seen->is_current == latest->is_current)
             version = seen->version;
@@ -219,7 +221,7 @@ static struct st_laggard summarize(struct survey *k, const struct sighting *list
     return one;
 }
 
-static bool has_left(struct survey *k, const struct sighting *list, size_t count)
+static bool has_left(struct format_search *k, const struct program_sighting *list, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
         bool has_whole_id = list[i].is_name_only || list[i].version[0] != '\0';
@@ -229,10 +231,11 @@ static bool has_left(struct survey *k, const struct sighting *list, size_t count
     return false;
 }
 
-static enum st_code judge_subject(struct survey *k, const struct sighting *list, size_t count)
+static enum st_code judge_subject(struct format_search *k, const struct program_sighting *list,
+                                  size_t count)
 {
     struct st_format_survey *out = k->out;
-    const struct sighting *latest = &list[count - 1];
+    const struct program_sighting *latest = &list[count - 1];
     if (has_left(k, list, count))
         return ST_OK;
 
@@ -251,7 +254,7 @@ static enum st_code judge_subject(struct survey *k, const struct sighting *list,
     return one.name != NULL && one.version != NULL ? ST_OK : ST_NO_MEMORY;
 }
 
-static enum st_code judge(struct survey *k)
+static enum st_code judge(struct format_search *k)
 {
     k->out->laggards = st_arena_take(&k->s->arena, (k->count + 1) * sizeof *k->out->laggards);
     if (k->out->laggards == NULL)
@@ -269,7 +272,7 @@ static enum st_code judge(struct survey *k)
     return code;
 }
 
-static int survey_all(struct survey *k)
+static int survey_all(struct format_search *k)
 {
     int code = survey_ledger(k);
     if (code != STRATA_OK || k->out->is_raised_elsewhere)
@@ -288,7 +291,7 @@ static int survey_all(struct survey *k)
 int st_format_survey(strata *s, struct st_format_survey *out)
 {
     uint64_t now_ms = s->log.env->wall_ms(s->log.env->ctx);
-    struct survey k = {.s = s, .out = out};
+    struct format_search k = {.s = s, .out = out};
     if (now_ms > ST_COPY_SILENT_MS)
         k.since_ms = now_ms - ST_COPY_SILENT_MS;
 

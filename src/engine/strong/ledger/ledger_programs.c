@@ -128,7 +128,7 @@ enum st_code st_program_requests_each(struct st_ledger *s, uint64_t since_ms,
 
 /* --- running keys ----------------------------------------------------------------------------- */
 
-struct key_search {
+struct running_search {
     struct st_ledger *s;
     char *key;
 };
@@ -144,7 +144,7 @@ static bool may_be_running(struct st_ledger *s, const struct st_operation *o)
 
 static enum st_code stop_at_running(void *arg, const struct st_operation *o)
 {
-    const struct key_search *search = arg;
+    const struct running_search *search = arg;
     if (!may_be_running(search->s, o))
         return ST_OK;
 
@@ -154,7 +154,7 @@ static enum st_code stop_at_running(void *arg, const struct st_operation *o)
 
 enum st_code st_running_key_find(struct st_ledger *s, char key[ST_KEY_SIZE_MAX + 1])
 {
-    struct key_search search = {s, key};
+    struct running_search search = {s, key};
     struct st_rules *rules = st_ledger_rules(s);
     key[0] = '\0';
     enum st_code code =
