@@ -136,6 +136,22 @@ cmocka() {
         $(defines HAVE_ SIGNAL_H INTTYPES_H STRINGS_H SIGLONGJMP STRSIGNAL GCC_THREAD_LOCAL_STORAGE)" "$src/src/cmocka.c"
 }
 
+# macOS has iconv in a library of its own. zig lacks the list of its symbols, which the linker needs.
+declare_iconv() {
+    cat >"$out/lib/libiconv.tbd" <<END
+--- !tapi-tbd
+tbd-version: 4
+targets: [ x86_64-macos, arm64-macos ]
+install-name: '/usr/lib/libiconv.2.dylib'
+current-version: 7
+compatibility-version: 7
+exports:
+  - targets: [ x86_64-macos, arm64-macos ]
+    symbols: [ _iconv, _iconv_close, _iconv_open ]
+...
+END
+}
+
 # shellcheck source=packaging/tls.sh
 . "$packaging/tls.sh"
 
@@ -148,6 +164,7 @@ build() {
     echo '<?xml version="1.0" encoding="UTF-8"?><plist version="1.0"><dict/></plist>' >"$out/cc.plist"
     chmod +x "$out/cc"
     sed "s|@ZIG@|$zig|; s|@DIR@|$out|; s|@SYSTEM@|$system|; s|@CPU@|$cpu|" "$packaging/cross.ini" >"$out/cross.ini"
+    [ $system != darwin ] || declare_iconv
     for recipe in sqlite jansson xxhash md4c utf8proc yaml nettle gnutls curl microhttpd cmocka; do
         src=$("$packaging/fetch.sh" $recipe)
         $recipe "$(sed -n "s/^debian $recipe .*_\(.*\)\.orig.*/\1/p" "$packaging/pins.txt")"

@@ -1,3 +1,4 @@
 subdir('pure')
+subdir('util')
 subdir('os')
 subdir('git')

@@ -15,7 +15,7 @@ SYSTEM = "src/base/os/"
 PURE = r"""mem(chr|rchr|cmp|cpy|mem|move|set) bcmp str(?!chrnul)\w+ stpcpy (m|c|re)alloc free qsort bsearch l*abs
     v?(f|s|sn|as)?printf sscanf f?puts f?putc putchar fwrite fgets fflush fclose ferror ftell fileno setvbuf std(in|out|err)
     open_memstream fmemopen getenv errno_location abort assert_fail ctype_\w+ is(alnum|alpha|cntrl|punct|print|x?digit|space|lower|upper)
-    to(lower|upper) gmtime_r timegm dirname fnmatch pthread_mutex_(un)?lock
+    to(lower|upper) gmtime_r timegm dirname fnmatch iconv(_open|_close)? pthread_mutex_(un)?lock
     json_(?!(load|dump)(_file|fd))\w+ sqlite3_\w+ XXH\w+
     MHD_\w+ curl_\w+ gnutls_\w+ hton[ls] md_parse yaml_(parser|event)_\w+ utf8proc_\w+ jansson_version_str
     GLOBAL_OFFSET_TABLE_ stack_chk_\w+ (a|ub|t)san_\w+ (start|stop)_asan_\w+ gcov_\w+ aarch64_\w+ \w+[dt]i[234]"""

@@ -12,6 +12,8 @@ from pathlib import Path
 
 PROCESSORS = {"x86_64": 0x01000007, "arm64": 0x0100000C}
 SYMTAB, LOAD_DYLIB, SEGMENT, CODE_SIGNATURE, BUILD_VERSION = 0x2, 0xC, 0x19, 0x1D, 0x32
+SYSTEM_LIBRARIES = {"/usr/lib/libSystem.B.dylib", "/usr/lib/libiconv.2.dylib"}
+ICONV = {"_iconv", "_iconv_close", "_iconv_open"}
 HEADER_SIZE = 32
 
 
@@ -56,9 +58,9 @@ def main(path: str, processor: str, tbd: str) -> None:
     assert struct.unpack_from("<II", program) == (0xFEEDFACF, PROCESSORS[processor]), "for another processor"
     commands = load_commands(program)
     assert struct.unpack_from("<II", commands[BUILD_VERSION][0], 8) == (1, 12 << 16), "not for macOS 12.0"
-    assert [text_at(c, 24) for c in commands[LOAD_DYLIB]] == ["/usr/lib/libSystem.B.dylib"], "needs another library"
+    assert {text_at(c, 24) for c in commands[LOAD_DYLIB]} == SYSTEM_LIBRARIES, "needs another library"
     needed = undefined_symbols(program, commands[SYMTAB][0])
-    missing = needed - symbols_of_system(Path(tbd).read_text(encoding="utf-8"), processor)
+    missing = needed - ICONV - symbols_of_system(Path(tbd).read_text(encoding="utf-8"), processor)
     assert needed and not missing, f"macOS 12 lacks {sorted(missing)}"
     assert commands[CODE_SIGNATURE], "no signature"
     check_signature(program, commands[CODE_SIGNATURE][0])

@@ -4,7 +4,7 @@
  */
 #include "actions/audit/audit.h"
 #include "actions/output/json.h"
-#include "base/pure/text_encoding.h"
+#include "base/util/text_encoding.h"
 
 #include <stdlib.h>
 #include <utf8proc.h>

@@ -14,6 +14,7 @@
 
 #include "base/util/arena.h"
 #include "base/util/hash_map.h"
+#include "base/util/text_encoding.h"
 #include "base/util/text_scan.h"
 #include "strata.h"
 
@@ -34,9 +35,7 @@
 /* This many unread places, and this many notes, are reported one by one. */
 #define TASK_UNREAD_MAX 20
 
-#define IMPORT_NOT_TEXT                                                                            \
-    "this line is not text in UTF-8, UTF-16 or Windows-1252, or has a NUL byte; save the file as " \
-    "UTF-8"
+#define IMPORT_NOT_TEXT "this line " ST_TEXT_UNREADABLE
 
 /* Lines of the input, and why they were not read, or how they were read. */
 struct task_unread {

@@ -3,7 +3,7 @@
 
 #include "actions/output/escapes_and_times.h"
 #include "base/os/file_io.h"
-#include "base/pure/text_encoding.h"
+#include "base/util/text_encoding.h"
 
 #include <stdlib.h>
 
@@ -79,8 +79,6 @@ static void read_file(struct import *im, const char *path, import_visit_file *vi
     if (import_read(im, path, &bytes, &n) == STRATA_OK) {
         struct st_str text = st_text_decode((struct st_str){bytes, n}, &form, &store);
         im->line = form.bad_line;
-        if (form.encoding == ST_WINDOWS_1252)
-            import_note(im, "it is not UTF-8, and was read as Windows-1252");
         if (form.bad_line != 0)
             import_fail(im, STRATA_INVALID, IMPORT_NOT_TEXT);
         else if (import_allocated(im, !store.failed))

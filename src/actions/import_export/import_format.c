@@ -3,7 +3,7 @@
 
 #include "actions/import_export/plan_proposal.h"
 #include "actions/output/escapes_and_times.h"
-#include "base/pure/text_encoding.h"
+#include "base/util/text_encoding.h"
 #include "engine/markdown/task_line.h"
 #include "engine/markdown/task_words.h"
 
@@ -206,8 +206,6 @@ const char *import_nearest_advice(const char *name, const char *bytes, size_t n)
     struct st_str text = decode_data((struct st_str){bytes, n}, &form, &store);
     struct st_str rest = st_text_trim(text, " \t\r\n"), first = st_take_until(&rest, '\n');
 
-    if (form.bad_line != 0)
-        return "it is not text; save it as CSV, JSON or Markdown, in UTF-8";
     if (name != NULL && (out_ends_with(name, ".yaml") || out_ends_with(name, ".yml")))
         return "it is YAML, and the nearest format is `tasks`: convert it to JSON";
     if (st_text_starts(first, "<"))
@@ -251,8 +249,6 @@ int import_parse(struct import *im, enum import_format format, const char *bytes
         format = IMPORT_TABLE;
     im->format = format;
     im->line = form.bad_line;
-    if (form.encoding == ST_WINDOWS_1252)
-        import_note(im, "it is not UTF-8, and was read as Windows-1252");
     /* The other parsers find such lines themselves, and can skip them. */
     if (form.bad_line != 0 && (markdown || format == IMPORT_BACKLOG || !im->skip_broken))
         return import_fail(im, STRATA_INVALID, IMPORT_NOT_TEXT);

@@ -9,7 +9,7 @@
 #include "actions/import_export/knowledge_graph.h"
 #include "base/os/file_io.h"
 #include "base/pure/date.h"
-#include "base/pure/text_encoding.h"
+#include "base/util/text_encoding.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -354,9 +354,10 @@ int items_parse(struct items *items, const char *entity, struct st_str bytes)
     ST_AUTO(st_buf_release) struct st_buf store = st_buf_new();
     struct st_text_form form;
     struct st_str text = st_text_decode(bytes, &form, &store);
+    im->line = form.bad_line;
+    if (form.bad_line != 0 && !im->skip_broken)
+        return import_fail(im, STRATA_INVALID, IMPORT_NOT_TEXT);
     im->line = 0;
-    if (form.encoding == ST_WINDOWS_1252)
-        import_note(im, "it is not UTF-8, and was read as Windows-1252");
     if (import_allocated(im, !store.failed))
         import_records(im, text, read_record);
 

@@ -5,7 +5,7 @@
  * the lists of one enclosing object. Only one record is in memory as a tree at a time.
  */
 #include "actions/import_export/import.h"
-#include "base/pure/text_encoding.h"
+#include "base/pure/utf8_mark.h"
 #include "engine/markdown/task_words.h"
 #include "engine/merge/json_scan.h"
 

@@ -1,6 +1,6 @@
 /*
  * jsonl_merge.h - three-way merge of JSON Lines, record by record and field by field. Pure except
- * for memory. The inputs and the result are plain text (base/pure/text_encoding.h).
+ * for memory. The inputs and the result are plain text (base/util/text_encoding.h).
  *
  * A record is a line with an object; it is known by its field `id`, in any order of the lines. What
  * has no id (lines that are no objects, or no JSON at all) or shares it with another line of the

@@ -8,7 +8,7 @@
 
 #include "actions/import_export/csv_fields.h"
 #include "actions/import_export/csv_formula.h"
-#include "base/pure/text_encoding.h"
+#include "base/pure/utf8_mark.h"
 #include "engine/markdown/task_words.h"
 
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* plan_files.c - see plan_files.h. */
 #include "actions/output/plan_files.h"
 
-#include "base/pure/text_encoding.h"
+#include "base/util/text_encoding.h"
 #include "base/util/text_scan.h"
 #include "engine/markdown/plan_text.h"
 #include "engine/markdown/task_words.h"

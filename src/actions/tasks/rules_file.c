@@ -10,7 +10,7 @@
 #include "api/internal/remote_ledger.h"
 #include "base/git/git.h"
 #include "base/os/file_replace.h"
-#include "base/pure/text_encoding.h"
+#include "base/util/text_encoding.h"
 #include "base/util/text_scan.h"
 #include "engine/merge/line_merge.h"
 
@@ -51,7 +51,7 @@ static const char *read_text(struct action_call *call, struct rules_file *file)
     struct st_str text = st_text_decode(st_buf_str(&bytes), &form, &store);
     out_need_memory(!store.failed);
     if (form.bad_line != 0)
-        return action_format(call, ST_RULES_FILE ", line %zu: this is not UTF-8 text",
+        return action_format(call, ST_RULES_FILE ", line %zu: this " ST_TEXT_UNREADABLE,
                              form.bad_line);
     if (text.n > ST_RULES_FILE_SIZE_MAX)
         return action_format(call, ST_RULES_FILE " has more than %d bytes", ST_RULES_FILE_SIZE_MAX);

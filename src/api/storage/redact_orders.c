@@ -6,7 +6,7 @@
 #include "api/internal/front_sharing.h"
 #include "api/storage/redact_secret.h"
 #include "base/os/path_names.h"
-#include "base/pure/text_encoding.h"
+#include "base/util/text_encoding.h"
 
 #include <stdio.h>
 

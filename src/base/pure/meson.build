@@ -3,6 +3,5 @@ core_sources += files(
   'buffer.c',
   'date.c',
   'shell_quoting.c',
-  'text_encoding.c',
   'time_zone.c',
 )

@@ -4,5 +4,6 @@ library_sources += files(
   'edit_distance.c',
   'hash_map.c',
   'output_ends.c',
+  'text_encoding.c',
   'text_scan.c',
 )

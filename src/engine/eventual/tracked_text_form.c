@@ -1,7 +1,7 @@
 /* tracked_text_form.c - the form of a text file: line endings and the byte-order mark. */
 #include "engine/eventual/tracked_text.h"
 
-#include "base/pure/text_encoding.h"
+#include "base/pure/utf8_mark.h"
 
 static const struct {
     unsigned bit;

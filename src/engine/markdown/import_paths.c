@@ -1,7 +1,7 @@
 /* import_paths.c - see import_paths.h. */
 #include "engine/markdown/import_paths.h"
 
-#include "base/pure/text_encoding.h"
+#include "base/pure/utf8_mark.h"
 #include "engine/markdown/markdown.h"
 
 #include <md4c.h>

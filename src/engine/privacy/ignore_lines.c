@@ -1,7 +1,7 @@
 /* ignore_lines.c - see ignore_lines.h. */
 #include "engine/privacy/ignore_lines.h"
 
-#include "base/pure/text_encoding.h"
+#include "base/pure/utf8_mark.h"
 
 /* A longer line is no pattern that anyone wrote, and may not fit a record. Bytes. */
 #define LINE_SIZE_MAX 4096

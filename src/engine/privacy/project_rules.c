@@ -1,7 +1,7 @@
 /* project_rules.c - see project_rules.h. */
 #include "engine/privacy/project_rules.h"
 
-#include "base/pure/text_encoding.h"
+#include "base/pure/utf8_mark.h"
 #include "base/util/text_scan.h"
 
 /* Users edit the rules, so any line end counts, and the spaces around a line do not. */

@@ -8,7 +8,7 @@
 #include "actions/output/job_instructions.h"
 #include "actions/output/plan_files.h"
 #include "api/internal/remote_ledger.h"
-#include "base/pure/text_encoding.h"
+#include "base/util/text_encoding.h"
 #include "engine/causal/task.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/common/shared_tasks.h"
@@ -93,6 +93,22 @@ static int refuse_input(struct transfer *t, const char *hint)
                      import_format_name(im->format), im->error);
 }
 
+static int refuse_unknown_format(struct transfer *t, const char *bytes, size_t n)
+{
+    ST_AUTO(st_buf_release) struct st_buf store = st_buf_new();
+    struct st_text_form form;
+    (void)st_text_to_utf8((struct st_str){bytes, n}, &form, &store);
+    if (form.bad_line != 0)
+        return cli_error(t->c, STRATA_INVALID, "nothing was written", "%s: " IMPORT_NOT_TEXT,
+                         cli_import_place(t->c, t->file, NULL, form.bad_line));
+
+    return cli_error(t->c, STRATA_INVALID,
+                     "nothing was written; `strata help import` describes the formats, and "
+                     "`strata plan CLIENT FILE` reads a plan in prose",
+                     "%s: cannot tell its format; %s", t->file,
+                     import_nearest_advice(t->file, bytes, n));
+}
+
 static int parse(struct transfer *t, const char *bytes, size_t n)
 {
     const char *packed = import_packed_advice(bytes, n);
@@ -103,11 +119,7 @@ static int parse(struct transfer *t, const char *bytes, size_t n)
     if (status != 0)
         return status;
     if (t->format == IMPORT_UNKNOWN)
-        return cli_error(t->c, STRATA_INVALID,
-                         "nothing was written; `strata help import` describes the formats, and "
-                         "`strata plan CLIENT FILE` reads a plan in prose",
-                         "%s: cannot tell its format; %s", t->file,
-                         import_nearest_advice(t->file, bytes, n));
+        return refuse_unknown_format(t, bytes, n);
 
     if (import_parse(&t->im, t->format, bytes, n) != STRATA_OK)
         return refuse_input(t, parse_hint(t, bytes, n));
@@ -469,7 +481,8 @@ const struct cli_command cli_import_commands[] = {
                               &opt_import_in_order, &opt_in_phases, &opt_items_entity},
      "import facts or tasks from a file",
      "The whole file is checked before the first fact is written. Importing it again adds "
-     "nothing. `-` reads standard input. Strata recognises the encoding, and these formats:\n\n"
+     "nothing. `-` reads standard input. The file must be UTF-8, or have a byte order mark. "
+     "Strata recognises these formats:\n\n"
      "csv: a table with the columns entity, attribute and value, separated by commas, semicolons "
      "or tabs. jsonl: JSON objects with the same keys. memory: the entities and relations of an "
      "MCP memory server. beads: issues with an id and a title. queue: tasks in Markdown. items: "

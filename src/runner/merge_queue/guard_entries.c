@@ -1,7 +1,7 @@
 /* guard_entries.c - see guard_entries.h. */
 #include "runner/merge_queue/guard_entries.h"
 
-#include "base/pure/text_encoding.h"
+#include "base/pure/utf8_mark.h"
 #include "base/util/text_scan.h"
 #include "runner/merge_queue/guard_patterns.h"
 

@@ -1,7 +1,7 @@
 /* plan_text.c - the memory of a plan, and its lines. */
 #include "runner/planner/plan.h"
 
-#include "base/pure/text_encoding.h"
+#include "base/util/text_encoding.h"
 #include "engine/markdown/task_words.h"
 
 #include <ctype.h>
@@ -71,8 +71,7 @@ const char *plan_read_text(struct plan *p, struct st_str bytes)
     struct st_str text = st_text_decode(bytes, &form, &store);
     out_need_memory(!store.failed);
     if (form.bad_line != 0)
-        return plan_format(p, "line %zu is not text; save the plan as Markdown or plain text",
-                           form.bad_line);
+        return plan_format(p, "line %zu " ST_TEXT_UNREADABLE, form.bad_line);
 
     text = without_controls(p, text);
     p->text = text;

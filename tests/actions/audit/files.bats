@@ -91,9 +91,15 @@ END
     findings() { strata audit - --json | jq -ce '.data.findings | del(.[].records[].line)'; }
     expected=$(findings <"$SAMPLE")
     same "$(sed $'s/$/\r/' "$SAMPLE" | iconv -f UTF-8 -t UTF-16 | findings)" "$expected"
-    same "$(iconv -f UTF-8 -t WINDOWS-1252 "$SAMPLE" | findings)" "$expected"
     same "$(jq -s . "$SAMPLE" | findings)" "$expected"
     same "$(sed '2p; 4s/:1/:1.0/; 5s/"type":"acquire"/"Type":" Acquire"/; 6s/:1/:"1",/' "$SAMPLE" | findings)" "$expected"
+}
+
+@test "a file in a code page is refused" {
+    iconv -f UTF-8 -t WINDOWS-1252 "$SAMPLE" >events.jsonl
+    try 2 audit events.jsonl
+    has "$stderr" "events.jsonl, line "
+    has "$stderr" "save the file as UTF-8"
 }
 
 @test "it warns of keys that differ only in their spelling" {

@@ -126,10 +126,9 @@ refused() { # refused NAME CONTENT MESSAGE [OPTION...]
     same "$(strata export)$(ready)" ""
 }
 
-@test "what is left out or guessed is named" {
-    printf 'Facts\nentity,,attribute,value,Owner\na,x,b,caf\xe9,c\n' >a.csv
+@test "what is left out is named" {
+    printf 'Facts\nentity,,attribute,value,Owner\na,x,b,café,c\n' >a.csv
     try 0 import a.csv
-    has "$stderr" "read as Windows-1252"
     has "$stderr" "a.csv, line 1 was not read: it is above the header"
     has "$stderr" 'line 2: the column "Owner" is left out'
     has "$stderr" 'line 3: column 2 has no name'
@@ -185,7 +184,7 @@ saved() { # saved FORM LINE...
 @test "a merge keeps our form, and has each change once" {
     a='{"id":"ä"}' A='{"id":"ä","v":1}' b='{"id":"b"}' c='{"id":"c"}' C='{"id":"c","v":1}' d='{"id":"d"}' e='{"id":"e"}'
     for name in a.md a.txt a.jsonl; do
-        for form in crlf mark open UTF-16 CP1252; do
+        for form in crlf mark open UTF-16; do
             for forms in "$form plain plain" "plain $form plain" "plain plain $form"; do
                 read -r base ours theirs <<<"$forms"
                 saved "$base" "$a" "$b" "$c" "$d" >base
@@ -199,12 +198,7 @@ saved() { # saved FORM LINE...
     same "$(shopt -s dotglob; echo *)" ".strata base ours theirs"
 }
 
-@test "a merge loses no character, and leaves an unknown encoding alone" {
-    saved plain ä b c >base
-    saved CP1252 ö b c >ours
-    saved plain ä b ✓ >theirs
-    strata merge-driver base ours theirs
-    saved mark ö b ✓ | cmp - ours
+@test "a merge leaves an unknown encoding alone" {
     saved CP1251 да b c >base
     saved CP1251 нет b c >ours
     saved CP1251 да b привет >theirs

@@ -58,7 +58,7 @@ def through(data: bytes, form: str) -> str:
 
 
 def encodings(text: str) -> Iterator[bytes]:
-    for encoding in ("utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "cp1252"):
+    for encoding in ("utf-8-sig", "utf-16", "utf-32"):
         yield text.encode(encoding)
     for ending in ("\r\n", "\r", "\n  \n"):
         yield text.replace("\n", ending).encode()
@@ -120,7 +120,7 @@ class SavedForms(unittest.TestCase):
     def test_other_encodings_are_not_guessed(self) -> None:
         for word, encoding in [("привет", "cp1251"), ("mały", "cp1250"), ("café", "mac-roman"),
                                ("schön", "cp850"), ("日本語です", "euc-jp"), ("日本語です", "shift-jis"),
-                               ("中文字符", "gbk")]:
+                               ("中文字符", "gbk"), ("café", "cp1252"), ("řeka", "cp1250")]:
             with self.subTest(encoding), self.assertRaisesRegex(AssertionError, "line 2.*as UTF-8"):
                 through(f"entity,attribute,value\na,b,{word}\n".encode(encoding), "csv")
 

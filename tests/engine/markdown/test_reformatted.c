@@ -7,7 +7,7 @@
 #include "support/file_tools.h"
 
 #include "base/os/file_replace.h"
-#include "base/pure/text_encoding.h"
+#include "base/util/text_encoding.h"
 
 #include <stdlib.h>
 #include <unistd.h>

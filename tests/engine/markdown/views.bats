@@ -160,7 +160,7 @@ case_id() {
     strata fact set api town Köln
     printf 'Grüße\n' >FACTS.md
     strata view add facts
-    for encoding in WINDOWS-1252 UTF-16; do
+    for encoding in UTF-32 UTF-16; do
         sed "s/Köln/& $encoding/; s/\$/\r/" FACTS.md | iconv -f UTF-8 -t $encoding >../saved
         cp ../saved FACTS.md
         has "$(strata fact get api town)" "Köln $encoding"

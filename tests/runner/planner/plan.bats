@@ -164,9 +164,9 @@ nothing was added; pass --yes to add the tasks, or --save FILE to edit them'
     same "$(text_of 1)" work
 }
 
-@test "a plan may have any usual encoding, and CRLF" {
+@test "a plan may have a byte order mark, and CRLF" {
     local encoding
-    for encoding in utf-16 cp1252 utf-8-sig; do
+    for encoding in utf-16 utf-8-sig; do
         python3 -c 'import sys; open("PLAN.md", "w", encoding=sys.argv[2], newline="\r\n").write(
             sys.argv[1].replace("the page", "the caf\xe9"))' "$PLAN" "$encoding"
         try 0 plan PLAN.md --json -- model

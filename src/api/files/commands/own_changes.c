@@ -11,7 +11,7 @@
 #include "api/files/saves/file_update.h"
 #include "api/files/views/views.h"
 #include "base/os/path_names.h"
-#include "base/pure/text_encoding.h"
+#include "base/util/text_encoding.h"
 #include "engine/markdown/queue_file.h"
 #include "engine/markdown/view_renderings.h"
 

@@ -2,7 +2,7 @@
 #include "api/files/git/queue_commits.h"
 
 #include "base/git/git_reflog.h"
-#include "base/pure/text_encoding.h"
+#include "base/util/text_encoding.h"
 #include "engine/markdown/queue_file.h"
 #include "engine/markdown/view_renderings.h"
 
@@ -109,26 +109,46 @@ void st_queue_history_release(struct st_queue_history *h)
     st_buf_release(&h->reflog);
 }
 
-void st_queue_history_text(struct st_queue_history *h, struct st_str commit, const char *suffix,
-                           struct st_buf *out)
+/* Replaces `out` with the plain text of the queue in a revision. False: that is unreadable, and `out` is empty. */
+static bool read_version(struct st_queue_history *h, struct st_str revision, struct st_buf *out)
 {
     char name[ST_OBJECT_ID_SIZE + ST_PATH_SIZE + 8];
-    snprintf(name, sizeof name, "%.*s%s:%s", (int)commit.n, commit.p, suffix, h->path);
+    snprintf(name, sizeof name, "%.*s:%s", (int)revision.n, revision.p, h->path);
     st_buf_reset(out);
     if (h->code != ST_OK)
-        return;
+        return true;
 
     struct st_str bytes;
     enum st_code code = st_git_object_read(&h->git, name, ST_KEPT_SIZE_MAX, &bytes);
     if (code != ST_OK) {
         keep_failure(h, code == ST_NOT_FOUND || code == ST_LIMIT ? ST_OK : code);
-        return;
+        return true;
     }
 
     ST_AUTO(st_buf_release) struct st_buf store = st_buf_new();
     struct st_text_form form;
-    st_buf_add_str(out, st_text_decode(bytes, &form, &store));
+    struct st_str text = st_text_decode(bytes, &form, &store);
+    if (form.bad_line == 0)
+        st_buf_add_str(out, text);
     check_memory(h, store.failed || out->failed);
+    return form.bad_line == 0;
+}
+
+void st_queue_history_text(struct st_queue_history *h, struct st_str commit, const char *suffix,
+                           struct st_buf *out)
+{
+    char revision[ST_OBJECT_ID_SIZE + 8];
+    snprintf(revision, sizeof revision, "%.*s%s", (int)commit.n, commit.p, suffix);
+    if (read_version(h, st_str_of(revision), out))
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf earlier = st_buf_new();
+    if (!st_git_read(&h->git, &earlier, "--literal-pathspecs", "rev-list", "--first-parent",
+                     revision, "--", h->path))
+        keep_failure(h, h->fault.code);
+    for (struct st_str rest = st_buf_str(&earlier); rest.n > 0;)
+        if (read_version(h, st_take_until(&rest, '\n'), out))
+            return;
 }
 
 /* `selection` has two arguments of `git log`. */

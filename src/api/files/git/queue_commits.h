@@ -28,7 +28,8 @@ void st_queue_history_open(struct st_queue_history *h, const char *root, const c
 void st_queue_history_release(struct st_queue_history *h);
 
 /* Replaces `out` with the plain text of the queue in a commit, or with `suffix` "^" in its parent. It is
- * empty if there is none. */
+ * empty if there is none. An unreadable version (text_encoding.h) counts as the last readable one before it, so
+ * its edits take effect with the commit that converts it. */
 void st_queue_history_text(struct st_queue_history *h, struct st_str commit, const char *suffix,
                            struct st_buf *out);
 /* Replaces `list` with the commits of `tip` that change the queue, oldest first, and without merges.

@@ -13,7 +13,7 @@
 #include "api/files/rules/file_facts.h"
 #include "api/files/versions/known_lines.h"
 #include "base/os/file_mode.h"
-#include "base/pure/text_encoding.h"
+#include "base/pure/utf8_mark.h"
 #include "engine/markdown/outline_union.h"
 
 #include <errno.h>

@@ -98,7 +98,7 @@ int st_view_check_stash(strata *s, struct st_file_entry *e, bool is_missing)
     return st_lib_fail(s, ST_INVALID, ST_REASON_STASHED);
 }
 
-void st_view_note_outcome(strata *s, struct st_file_entry *e, int code)
+void st_view_note_outcome(strata *s, struct st_file_entry *e, int code, bool is_unreadable)
 {
     bool has_own_item = code == STRATA_DENIED && e->problem == ST_PROBLEM_SECRET;
     if (has_own_item || st_files_is_temporary(code))
@@ -106,7 +106,8 @@ void st_view_note_outcome(strata *s, struct st_file_entry *e, int code)
 
     s->files->left_out_may_differ |= e->refusal != ST_REFUSAL_NONE;
     e->refusal = ST_REFUSAL_NONE;
-    bool is_frozen = code != STRATA_OK && st_path_is_in_whole_directory(s, e->path);
+    bool is_frozen =
+        is_unreadable || (code != STRATA_OK && st_path_is_in_whole_directory(s, e->path));
     s->files->left_out_may_differ |= is_frozen != (e->problem == ST_PROBLEM_UNSHARED);
     if (is_frozen)
         st_entry_set_problem(s, e, ST_PROBLEM_UNSHARED, s->error.message);

@@ -1,6 +1,6 @@
 /*
  * view_holds.h - views that are on hold in a directory with `--all`: for a new secret, or since their
- * update is refused.
+ * update is refused. A view whose file is unreadable (text_encoding.h) is on hold in any directory.
  */
 #ifndef ST_VIEW_HOLDS_H
 #define ST_VIEW_HOLDS_H
@@ -20,6 +20,6 @@ int st_view_check_stash(strata *s, struct st_file_entry *e, bool is_missing);
 
 /* Takes the result of an update. A view whose update is refused neither shows nor records any change, so the
  * operator and the other replicas must learn of it. */
-void st_view_note_outcome(strata *s, struct st_file_entry *e, int code);
+void st_view_note_outcome(strata *s, struct st_file_entry *e, int code, bool is_unreadable);
 
 #endif

@@ -17,7 +17,7 @@
 #include "api/files/views/view_missing.h"
 #include "api/files/views/view_task_edits.h"
 #include "api/recurring/recurring.h"
-#include "base/pure/text_encoding.h"
+#include "base/util/text_encoding.h"
 #include "engine/markdown/view_renderings.h"
 #include "engine/merge/line_merge.h"
 
@@ -43,6 +43,7 @@ struct job {
     struct st_buf next;        /* what the step writes */
     strata_adoption *adoption; /* for the first step of an adopted file; else NULL */
     bool follows_restore;      /* the file is read for the first time since then */
+    bool is_unreadable;        /* `text` was refused for its encoding */
 };
 
 static int job_begin(strata *s, struct st_file_entry *e, unsigned why, struct job *j)
@@ -394,12 +395,25 @@ static int step(struct job *j)
     return code;
 }
 
-/* A text with a secret stays in the file. If it was displaced from there, it goes back. */
+/* A power cut leaves runs of NULs, which the views deal with. ASCII in UTF-32 has only three in a row. */
+static bool has_run_of_zeros(struct st_str text)
+{
+    return memmem(text.p, text.n, "\0\0\0\0", 4) != NULL;
+}
+
+static int refuse_unreadable(struct job *j)
+{
+    return st_lib_fail(j->s, ST_INVALID, "line %zu of %s " ST_TEXT_UNREADABLE, j->form.bad_line,
+                       j->e->path);
+}
+
+/* A text that is unreadable or has a secret stays in the file. If it was displaced from there, it goes back. */
 static int screen(struct job *j)
 {
     struct st_str text = st_buf_str(&j->text), file = st_buf_str(&j->file);
     decode(j);
-    int refusal = st_view_screen(j->s, j->e, j->utf8);
+    j->is_unreadable = j->form.bad_line != 0 && !has_run_of_zeros(text);
+    int refusal = j->is_unreadable ? refuse_unreadable(j) : st_view_screen(j->s, j->e, j->utf8);
     if (refusal == STRATA_OK || st_str_equal(text, file))
         return refusal;
 
@@ -491,8 +505,15 @@ int st_view_update(strata *s, struct st_file_entry *e, unsigned why)
         e->view.shown_epoch = j.shown_epoch;
         e->view.shown_counter = j.shown_counter;
     }
-    st_view_note_outcome(s, e, code);
+    st_view_note_outcome(s, e, code, j.is_unreadable);
     return code;
+}
+
+static int update_from(struct job *j, struct st_str text, struct st_str file)
+{
+    st_buf_add_str(&j->text, text);
+    st_buf_add_str(&j->file, file);
+    return j->text.failed || j->file.failed ? st_lib_no_memory(j->s) : step_until_done(j);
 }
 
 int st_view_update_from(strata *s, struct st_file_entry *e, struct st_str text, struct st_str file,
@@ -501,17 +522,20 @@ int st_view_update_from(strata *s, struct st_file_entry *e, struct st_str text, 
     ST_AUTO(job_end) struct job j;
     int code = job_begin(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE, &j);
     j.adoption = adoption;
-    st_buf_add_str(&j.text, text);
-    st_buf_add_str(&j.file, file);
-    if (code == STRATA_OK)
-        code = j.text.failed || j.file.failed ? st_lib_no_memory(s) : step_until_done(&j);
-    return code;
+    return code == STRATA_OK ? update_from(&j, text, file) : code;
 }
 
 int st_view_absorb(strata *s, struct st_file_entry *e, struct st_str unseen, struct st_str now)
 {
-    int code = st_view_update_from(s, e, unseen, now, NULL);
-    return code == STRATA_DENIED && e->problem == ST_PROBLEM_SECRET ? STRATA_OK : code;
+    ST_AUTO(job_end) struct job j;
+    int code = job_begin(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE, &j);
+    if (code == STRATA_OK)
+        code = update_from(&j, unseen, now);
+
+    /* A text that screen() refuses is back in the file, so nothing is left to recover. */
+    bool has_secret = code == STRATA_DENIED && e->problem == ST_PROBLEM_SECRET;
+    bool is_unreadable = code == STRATA_INVALID && j.is_unreadable;
+    return has_secret || is_unreadable ? STRATA_OK : code;
 }
 
 /* --- removing a view -------------------------------------------------------------------------- */
@@ -556,5 +580,12 @@ int st_view_take_out(strata *s, struct st_file_entry *e)
 {
     ST_AUTO(job_end) struct job j;
     int code = job_begin(s, e, ST_VIEW_DIRTY, &j);
-    return code == STRATA_OK ? take_out(&j) : code;
+    if (code == STRATA_OK)
+        code = take_out(&j);
+    if (code != STRATA_INVALID || !j.is_unreadable)
+        return code;
+
+    /* The block may have edits that were never recorded, so it stays. */
+    st_lib_notice(s, "%s; the view's block stays in the file, as ordinary text", s->error.message);
+    return STRATA_OK;
 }

@@ -1,7 +1,7 @@
 /* segment_draft.c - one slot for each counter of a segment, filled with the best line that is known. */
 #include "engine/store/log/segment_draft.h"
 
-#include "base/pure/text_encoding.h"
+#include "base/util/text_encoding.h"
 
 #include <stdlib.h>
 

@@ -7,7 +7,7 @@
 #include "base/git/git_layout.h"
 #include "base/os/file_replace.h"
 #include "base/os/path_names.h"
-#include "base/pure/text_encoding.h"
+#include "base/pure/utf8_mark.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/client_paths.h"
 

@@ -7,7 +7,8 @@
  * marker between them would be read as text by agents, and break a managed block), and every other
  * text gets Git's markers.
  *
- * All merges work on plain text (base/pure/text_encoding.h), and the result gets the form of our side.
+ * All merges work on plain text (base/util/text_encoding.h), and the result gets the form of our side.
+ * If a side is unreadable, the merge converts nothing, and combines the bytes of the lines as Git does.
  *
  * The result is written beside OURS and renamed: if the process is killed, OURS is unchanged.
  */
@@ -16,7 +17,7 @@
 #include "base/git/git.h"
 #include "base/git/git_lfs.h"
 #include "base/os/file_replace.h"
-#include "base/pure/text_encoding.h"
+#include "base/util/text_encoding.h"
 #include "engine/markdown/queue_file.h"
 #include "engine/merge/line_merge.h"
 #include "frontends/cli/files/merge_conflicts.h"
@@ -43,9 +44,10 @@ struct driver {
     uint64_t marker_size;
     struct st_buf bytes[ST_JSONL_SIDES], decoded[ST_JSONL_SIDES];
     struct st_str text[ST_JSONL_SIDES]; /* plain; points into one of the two */
-    struct st_text_form form;           /* of the result */
-    struct st_buf out;                  /* the result, plain */
-    json_t *merged, *listed;            /* with --json */
+    struct st_text_form forms[ST_JSONL_SIDES];
+    const struct st_text_form *form; /* of the result */
+    struct st_buf out;               /* the result, plain */
+    json_t *merged, *listed;         /* with --json */
     size_t merged_count, listed_count;
     struct merge_conflicts conflicts; /* where Git says which file it is */
     size_t pending_count;             /* of these: kept for `strata pending` */
@@ -236,11 +238,64 @@ static int read_all(struct driver *d)
 
 static int decode_all(struct driver *d)
 {
-    struct st_str bytes[ST_JSONL_SIDES];
-    for (enum st_jsonl_side s = ST_JSONL_BASE; s < ST_JSONL_SIDES; s++)
-        bytes[s] = d->bytes[s].n > 0 ? st_buf_str(&d->bytes[s]) : ST_STR("");
-    return st_text_decode_sides(bytes, d->decoded, d->text, &d->form) ? 0 : out_of_memory(d->c);
+    for (enum st_jsonl_side s = ST_JSONL_BASE; s < ST_JSONL_SIDES; s++) {
+        struct st_str bytes = d->bytes[s].n > 0 ? st_buf_str(&d->bytes[s]) : ST_STR("");
+        d->text[s] = st_text_decode(bytes, &d->forms[s], &d->decoded[s]);
+        if (d->decoded[s].failed)
+            return out_of_memory(d->c);
+    }
+    d->form = &d->forms[d->bytes[ST_JSONL_OURS].n > 0 ? ST_JSONL_OURS : ST_JSONL_THEIRS];
+    return 0;
 }
+
+/* --- unreadable sides ------------------------------------------------------------------------- */
+
+/* No line of the base gets into the result, so its encoding does not matter. */
+static bool has_unreadable_side(const struct driver *d)
+{
+    return d->forms[ST_JSONL_OURS].bad_line != 0 || d->forms[ST_JSONL_THEIRS].bad_line != 0;
+}
+
+/* In UTF-16, a byte of LF need not end a line. Without its mark, such a text has NULs from its first line on. */
+static bool has_lines_of_bytes(const struct driver *d, enum st_jsonl_side side)
+{
+    struct st_str rest = d->text[side], first = st_take_until(&rest, '\n');
+    bool has_nul = first.n > 0 && memchr(first.p, '\0', first.n) != NULL;
+    return d->forms[side].encoding == NULL && !has_nul;
+}
+
+static bool can_merge_lines(const struct driver *d)
+{
+    return !has_unreadable_side(d) ||
+           (has_lines_of_bytes(d, ST_JSONL_OURS) && has_lines_of_bytes(d, ST_JSONL_THEIRS));
+}
+
+/* ASCII fits into any code page, but other UTF-8 does not. */
+static bool needs_utf8(const struct driver *d, enum st_jsonl_side side)
+{
+    const struct st_buf *bytes = &d->bytes[side];
+    for (size_t i = 0; d->forms[side].bad_line == 0 && i < bytes->n; i++)
+        if ((unsigned char)bytes->p[i] >= 0x80)
+            return true;
+    return false;
+}
+
+static bool mixes_encodings(const struct driver *d)
+{
+    return has_unreadable_side(d) &&
+           (needs_utf8(d, ST_JSONL_OURS) || needs_utf8(d, ST_JSONL_THEIRS));
+}
+
+static int report_unreadable(const struct driver *d, const char *hint)
+{
+    bool is_ours = d->forms[ST_JSONL_OURS].bad_line != 0;
+    enum st_jsonl_side side = is_ours ? ST_JSONL_OURS : ST_JSONL_THEIRS;
+    (void)cli_error(d->c, STRATA_INVALID, hint, "%s: line %zu of %s " ST_TEXT_UNREADABLE, d->path,
+                    d->forms[side].bad_line, side_names[side]);
+    return 1;
+}
+
+/* --- the result ------------------------------------------------------------------------------- */
 
 /* A new file beside OURS with this text and the mode of OURS. */
 static int write_beside(struct driver *d, struct st_draft *draft, struct st_str text)
@@ -265,10 +320,17 @@ static int write_out(struct driver *d, const char *format, bool merged)
     ST_AUTO(st_buf_release) struct st_buf encoded = {.alloc = st_alloc_libc()};
     bool same = st_str_equal(st_buf_str(&d->out), d->text[ST_JSONL_OURS]);
     if (!same)
-        st_text_encode(st_buf_str(&d->out), &d->form, &encoded);
+        st_text_encode(st_buf_str(&d->out), d->form, &encoded);
     if (d->out.failed || encoded.failed)
         return out_of_memory(d->c);
-    return replace(d, st_buf_str(same ? &d->bytes[ST_JSONL_OURS] : &encoded), format, merged);
+
+    /* Only an operator can convert the lines of one side. Until then, the file has those of both. */
+    bool is_mixed = mixes_encodings(d);
+    if (is_mixed)
+        (void)report_unreadable(
+            d, "the merged file has lines in two encodings; correct them, and run `git add`");
+    return replace(d, st_buf_str(same ? &d->bytes[ST_JSONL_OURS] : &encoded), format,
+                   merged && !is_mixed);
 }
 
 /* --- merging ---------------------------------------------------------------------------------- */
@@ -428,7 +490,7 @@ static bool merge_by_state(struct driver *d, int *status)
     d->may_have_secret = code == STRATA_DENIED;
     d->stays_local |= d->may_have_secret;
     bool tracked = code == STRATA_OK; /* such a file has the form that all copies share */
-    if (!tracked && has_view(d))
+    if (!tracked && !has_unreadable_side(d) && has_view(d))
         code = merge_view(d, s);
     for (const char *notice; s != NULL && (notice = strata_next_notice(s)) != NULL;)
         cli_note(d->c, "%s", notice);
@@ -503,6 +565,10 @@ static int merge_text(struct driver *d)
         return 1;
     }
 
+    if (!can_merge_lines(d))
+        return report_unreadable(d, "the file was not changed, so it lacks their edits; convert "
+                                    "the file on that side, and merge again");
+
     if (d->only_additions && merge_additions(d))
         return write_out(d, "text", true);
 
@@ -526,7 +592,7 @@ static int merge_text(struct driver *d)
 
 static bool is_jsonl(const struct driver *d)
 {
-    if (has_lfs_pointer(d))
+    if (has_lfs_pointer(d) || !can_merge_lines(d))
         return false;
     if (out_ends_with(d->path, ".jsonl") || out_ends_with(d->path, ".ndjson"))
         return true;

@@ -118,11 +118,18 @@ related.2 = Has a sister"
 @test "other encodings and line ends are the same graph" {
     strata import $ANN
     cp $ANN plain
-    for encoding in UTF-16 WINDOWS-1252; do
+    for encoding in UTF-16 UTF-32; do
         sed 's/$/\r/' plain | iconv -f UTF-8 -t $encoding >$ANN
         try 0 import $ANN --json
         json '.data | .written == 0 and .same == 2'
     done
+}
+
+@test "a file in a code page is refused" {
+    printf '[\n{"id":"x","fact":"caf\xe9"}]\n' >$ANN
+    try 2 import $ANN
+    has "$stderr" "$ANN, line 2"
+    has "$stderr" "save the file as UTF-8"
 }
 
 @test "one broken file of a tree writes nothing, unless it is skipped" {

@@ -561,6 +561,18 @@ pull_from_web() { # pull_from_web FOLDER SCRIPT
     hasnt "$(strata -C b health | sed -n 1p)" healthy
 }
 
+@test "a commit of the queue in a code page takes effect with the commit that converts it" {
+    share_with_commits '- [ ] rent' '- [ ] call'
+    git clone -q -b "$(git -C a branch --show-current)" "$HUB" web
+    pull_from_web a '/rent/s/\[ \]/[x]/; /call/a - [ ] \xf8eka'
+    same "$(tasks_of a)" "call ready, rent ready"
+    cmp web/QUEUE.md a/QUEUE.md
+
+    LC_ALL=C pull_from_web a 's/\xf8/ř/'
+    same "$(tasks_of a)" "call ready, rent done, řeka ready"
+    same "$(strata -C a pending)" "nothing is pending"
+}
+
 @test "a clone without Strata goes on editing its new lines, which have numbers only elsewhere" {
     share_with_commits '- [ ] rent'
     git clone -q -b "$(git -C a branch --show-current)" "$HUB" web
