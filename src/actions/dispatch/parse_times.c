@@ -2,11 +2,11 @@
 #include "actions/dispatch/parse_times.h"
 
 #include "actions/output/escapes_and_times.h"
+#include "base/pure/rfc3339.h"
 
 #include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
-#include <time.h>
 
 /* --- durations -------------------------------------------------------------------------------- */
 
@@ -45,69 +45,18 @@ void typed_span_write(uint64_t ms, char text[TYPED_SPAN_SIZE])
 
 /* --- times ------------------------------------------------------------------------------------ */
 
-/* strptime(3), but only the exact form: no spaces, no missing zeros. Moves *p behind it. */
-static bool parse_exact(const char **p, const char *format, struct tm *tm)
+static bool parse_time(const char *text, bool end_of_day, int64_t *ms)
 {
-    char again[16];
-    *tm = (struct tm){0};
-    if (strptime(*p, format, tm) == NULL)
+    struct st_rfc3339 t;
+    if (!st_rfc3339_read(st_str_of(text), &t) || !st_rfc3339_is_in_range(&t, 23))
         return false;
-    size_t n = strftime(again, sizeof again, format, tm);
-    if (strncmp(*p, again, n) != 0)
-        return false;
-    *p += n;
-    return true;
-}
 
-static bool parse_day(const char **p, int64_t *ms)
-{
-    struct tm tm;
-    if (!parse_exact(p, "%Y-%m-%d", &tm) || tm.tm_year < 70)
-        return false;
-    int day = tm.tm_mday;
-    *ms = (int64_t)timegm(&tm) * 1000;
-    return tm.tm_mday == day; /* timegm() moves February 30 into March */
-}
-
-/* "10:00:00", "10:00:00.123" */
-static bool parse_clock(const char **p, int64_t *ms)
-{
-    struct tm tm;
-    if (!parse_exact(p, "%H:%M:%S", &tm) || tm.tm_sec > 60)
-        return false;
-    *ms += ((tm.tm_hour * 60 + tm.tm_min) * 60 + tm.tm_sec) * (int64_t)1000;
-    if (**p == '.') {
-        int64_t scale = 100;
-        const char *start = ++*p;
-        for (; **p >= '0' && **p <= '9'; (*p)++, scale /= 10)
-            *ms += (**p - '0') * scale;
-        return *p != start;
-    }
-    return true;
-}
-
-/* "Z", "+01:00" */
-static bool parse_zone(const char **p, int64_t *ms)
-{
-    char sign = *(*p)++;
-    if (sign == 'Z' || sign == 'z')
-        return true;
-    struct tm tm;
-    if ((sign != '+' && sign != '-') || !parse_exact(p, "%H:%M", &tm))
-        return false;
-    *ms -= (sign == '+' ? 1 : -1) * (tm.tm_hour * 60 + tm.tm_min) * (int64_t)60000;
-    return true;
-}
-
-static bool parse_time(const char *p, bool end_of_day, int64_t *ms)
-{
-    if (!parse_day(&p, ms))
-        return false;
-    if (*p != '\0')
-        return strchr("Tt ", *p++) != NULL && parse_clock(&p, ms) && parse_zone(&p, ms) &&
-               *p == '\0';
-    *ms += end_of_day ? 86400000 - 1 : 0;
-    return true;
+    bool is_in_month = st_date_of(st_date_days(t.date)).day == t.date.day; /* unlike February 30 */
+    bool is_day = t.separator == 0 && t.zone.n == 0;
+    bool is_time =
+        t.has_seconds && t.fraction_size != strlen(".") && st_rfc3339_has_strict_zone(&t);
+    *ms = st_rfc3339_ms(&t) + (is_day && end_of_day ? 86400000 - 1 : 0);
+    return t.date.year >= 1970 && is_in_month && (is_day || is_time);
 }
 
 bool typed_past_read(const char *text, bool end_of_day, uint64_t *ms)

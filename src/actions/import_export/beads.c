@@ -1,7 +1,7 @@
 /* beads.c - the statuses and times of the tracker beads. */
 #include "actions/import_export/beads.h"
 
-#include "base/pure/date.h"
+#include "base/pure/rfc3339.h"
 
 bool beads_is_blocking(const char *type)
 {
@@ -45,57 +45,17 @@ const char *beads_state_of(const json_t *issue)
 
 /* --- times ------------------------------------------------------------------------------------ */
 
-static bool take_number(struct st_str *s, const char *before, size_t digits, uint64_t max,
-                        int64_t *out)
-{
-    uint64_t value = 0;
-    if (!st_take_text(s, before) || s->n < digits)
-        return false;
-    struct st_str part = st_take_front(s, digits);
-    bool good = st_take_digits(&part, max, &value) && part.n == 0;
-    *out = (int64_t)value;
-    return good;
-}
-
-static bool take_clock(struct st_str *s, int64_t *ms)
-{
-    int64_t hour, minute, second = 0;
-    if (!take_number(s, "", 2, 23, &hour) || !take_number(s, ":", 2, 59, &minute) ||
-        (st_text_starts(*s, ":") && !take_number(s, ":", 2, 59, &second)))
-        return false;
-    *ms += ((hour * 60 + minute) * 60 + second) * 1000;
-    if (st_take_text(s, "."))
-        for (int64_t scale = 100; s->n > 0 && s->p[0] >= '0' && s->p[0] <= '9'; scale /= 10)
-            *ms += (*st_take_front(s, 1).p - '0') * scale;
-    return true;
-}
-
-static bool read_zone(struct st_str s, int64_t *ms)
-{
-    int64_t hour, minute = 0, sign = st_text_starts(s, "-") ? -1 : 1;
-    if (s.n == 0 || st_str_equal(s, ST_STR("Z")))
-        return true;
-    if (!take_number(&s, sign < 0 ? "-" : "+", 2, 23, &hour) ||
-        (s.n > 0 && !take_number(&s, s.p[0] == ':' ? ":" : "", 2, 59, &minute)))
-        return false;
-    *ms -= sign * (hour * 60 + minute) * 60000;
-    return s.n == 0;
-}
-
 bool beads_time(const char *text, uint64_t *ms, bool *strict)
 {
-    struct st_str s = st_str_of(text);
-    struct st_date d;
-    if (!take_number(&s, "", 4, 9999, &d.year) || !take_number(&s, "-", 2, 12, &d.month) ||
-        !take_number(&s, "-", 2, 31, &d.day) || d.month == 0 || d.day == 0)
+    struct st_rfc3339 t;
+    if (!st_rfc3339_read(st_str_of(text), &t) || !st_rfc3339_is_in_range(&t, 23))
         return false;
-    int64_t at = st_date_days(d) * 86400000;
-    *strict = s.n > strlen("T10:00") && s.p[0] == 'T' && s.p[strlen("T10:00")] == ':';
-    if ((st_take_text(&s, "T") || st_take_text(&s, " ")) && !take_clock(&s, &at))
-        return false;
-    *strict = *strict && (s.n == strlen("Z") || s.n == strlen("+01:00"));
-    if (!read_zone(s, &at))
-        return false;
+
+    /* The reader of Go knows no small letters and no leap second. */
+    bool has_usual_clock = t.separator == 'T' && t.has_seconds && t.second < 60;
+    *strict = has_usual_clock && st_rfc3339_has_strict_zone(&t) && t.zone.p[0] != 'z';
+
+    int64_t at = st_rfc3339_ms(&t);
     int64_t end = st_date_days((struct st_date){10000, 1, 1}) * 86400000 - 1;
     *ms = (uint64_t)(at < 0 ? 0 : at < end ? at : end);
     return true;

@@ -1,7 +1,7 @@
 /* jsonl_merge_fields.c - see jsonl_merge_fields.h. */
 #include "actions/import_export/jsonl_merge_fields.h"
 
-#include "base/pure/date.h"
+#include "base/pure/rfc3339.h"
 #include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
 #include "engine/merge/json_scan.h"
@@ -35,26 +35,6 @@ bool st_json_equal(struct st_str a, struct st_str b)
     return equal;
 }
 
-/* `n` digits as a number. */
-static bool take_digits(const char **p, const char *end, unsigned n, int64_t *out)
-{
-    *out = 0;
-    for (; n > 0; n--, (*p)++) {
-        if (*p == end || **p < '0' || **p > '9')
-            return false;
-        *out = *out * 10 + (**p - '0');
-    }
-    return true;
-}
-
-static bool take_char(const char **p, const char *end, const char *any)
-{
-    if (*p == end || **p == '\0' || strchr(any, **p) == NULL)
-        return false;
-    (*p)++;
-    return true;
-}
-
 struct instant {
     int64_t s, ns;
 };
@@ -62,31 +42,13 @@ struct instant {
 /* A JSON string with a time of RFC 3339; without an offset it is taken as UTC. */
 static bool parse_time(struct st_str text, struct instant *out)
 {
-    const char *p = text.n > 0 ? text.p : "", *end = p + text.n;
-    int64_t year, month, day, hour, minute, second, oh = 0, om = 0, sign = 1, scale = 100000000;
-    if (text.n < 2 || *p != '"')
+    struct st_rfc3339 t;
+    if (text.n < 2 || text.p[0] != '"' ||
+        !st_rfc3339_read((struct st_str){text.p + 1, text.n - 2}, &t))
         return false;
-    p++, end--;
-    if (!take_digits(&p, end, 4, &year) || !take_char(&p, end, "-") ||
-        !take_digits(&p, end, 2, &month) || !take_char(&p, end, "-") ||
-        !take_digits(&p, end, 2, &day) || !take_char(&p, end, "Tt ") ||
-        !take_digits(&p, end, 2, &hour) || !take_char(&p, end, ":") ||
-        !take_digits(&p, end, 2, &minute) || !take_char(&p, end, ":") ||
-        !take_digits(&p, end, 2, &second))
-        return false;
-    out->ns = 0;
-    if (take_char(&p, end, "."))
-        for (; p < end && *p >= '0' && *p <= '9'; p++, scale /= 10)
-            out->ns += (*p - '0') * scale;
-    if (!take_char(&p, end, "Zz") && p < end) {
-        sign = *p == '-' ? -1 : 1;
-        if (!take_char(&p, end, "+-") || !take_digits(&p, end, 2, &oh) ||
-            !take_char(&p, end, ":") || !take_digits(&p, end, 2, &om))
-            return false;
-    }
-    out->s = st_date_days((struct st_date){year, month, day}) * 86400 + hour * 3600 + minute * 60 +
-             second - sign * (oh * 3600 + om * 60);
-    return p == end;
+
+    *out = (struct instant){st_rfc3339_seconds(&t), t.ns};
+    return t.has_seconds && (t.zone.n == 0 || st_rfc3339_has_strict_zone(&t));
 }
 
 /* Whether both are times, and which is later: < 0, 0, > 0 as a is earlier, the same, later. */

@@ -12,7 +12,7 @@
 #include "engine/causal/task_fields.h"
 #include "engine/core/state_internal.h"
 
-#include "base/pure/date.h"
+#include "base/pure/rfc3339.h"
 #include "engine/core/record_internal.h"
 
 /* --- names ------------------------------------------------------------------------------------ */
@@ -36,28 +36,17 @@ void st_task_id_add(struct st_buf *out, struct st_task_id id)
 
 /* --- times ------------------------------------------------------------------------------------ */
 
-/* Takes a separator, and a number of exactly `count` digits. */
-static bool take_part(struct st_str *s, const char *separator, size_t count, uint64_t max,
-                      uint64_t *out)
+bool st_time_parse(struct st_str text, uint64_t *ms)
 {
-    size_t rest = s->n - strlen(separator) - count;
-    return s->n > 0 && st_take_text(s, separator) && st_take_digits(s, max, out) && s->n == rest;
-}
+    struct st_rfc3339 t;
+    if (!st_rfc3339_read(text, &t) || !st_rfc3339_is_in_range(&t, 23) || t.date.year < 1970)
+        return false;
 
-bool st_time_parse(struct st_str t, uint64_t *ms)
-{
-    uint64_t year, month, day, hour, minute, second, milli = 0;
-    if (!take_part(&t, "", 4, 9999, &year) || !take_part(&t, "-", 2, 12, &month) ||
-        !take_part(&t, "-", 2, 31, &day) || !take_part(&t, "T", 2, 23, &hour) ||
-        !take_part(&t, ":", 2, 59, &minute) || !take_part(&t, ":", 2, 60, &second))
+    bool has_usual_fraction = t.fraction_size == 0 || t.fraction_size == strlen(".123");
+    if (t.separator != 'T' || !t.has_seconds || !has_usual_fraction ||
+        !st_str_equal(t.zone, ST_STR("Z")))
         return false;
-    if (t.n > 1 && !take_part(&t, ".", 3, 999, &milli))
-        return false;
-    if (!st_str_equal(t, ST_STR("Z")) || year < 1970 || month < 1 || day < 1)
-        return false;
-    struct st_date date = {(int64_t)year, (int64_t)month, (int64_t)day};
-    uint64_t days = (uint64_t)st_date_days(date);
-    *ms = (((days * 24 + hour) * 60 + minute) * 60 + second) * 1000 + milli;
+    *ms = (uint64_t)st_rfc3339_ms(&t);
     return true;
 }
 
