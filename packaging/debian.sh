@@ -98,7 +98,7 @@ cd "$stage"
 split_files
 of_programs=$(needs strata/usr/bin/*)
 of_library=$(needs "libstrata0/usr/$lib/libstrata.so.$version")
-package strata devel programs "Depends: $of_programs
-Recommends: git, curl"
+package strata devel programs "Depends: $of_programs, curl
+Recommends: git"
 package libstrata0 libs 'shared library' "Depends: $of_library"
 package libstrata-dev libdevel headers "Depends: libstrata0 (= $version), libsqlite3-dev, libmd4c-dev, libutf8proc-dev"

@@ -232,9 +232,8 @@ static json_t *answer_of(const struct remote_attempts *a)
                        "server's operator",
                        "the TLS certificate of %s could not be verified: %s", url, why);
     case REMOTE_NO_CARRIER:
-        return failure(
-            STRATA_NOT_FOUND, "install curl",
-            "https:// and proxies need the program curl, or a strata-serve with libcurl");
+        return failure(STRATA_NOT_FOUND, "install curl",
+                       "https:// and proxies need the program curl");
     case REMOTE_TOO_LONG:
         return failure(STRATA_LIMIT, "ask for less, for example with --limit",
                        "the answer is longer than the limit of %zu bytes",

@@ -1,11 +1,10 @@
-/* remote_post_carrier.c - a post that strata-serve or curl carries; see remote_post.h. */
+/* remote_post_carrier.c - a post that curl carries; see remote_post.h. */
 #include "actions/remote/remote_post.h"
 
 #include "actions/output/print_lines.h"
 #include "base/os/http_response.h"
 #include "base/os/process.h"
 #include "base/os/process_link.h"
-#include "base/os/this_process.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
 
@@ -14,9 +13,8 @@
 #define STEP_MS     100
 #define STATUS_SIZE 3
 
-/* Exit statuses of a carrier. Those below 100 are libcurl's. */
+/* Exit codes of curl. */
 enum {
-    CARRIER_LACKS_LIBCURL = 2,
     CARRIER_NO_PROXY = 5,
     CARRIER_NO_HOST = 6,
     CARRIER_NO_CONNECTION = 7,
@@ -26,13 +24,6 @@ enum {
     CARRIER_WRONG_PIN = 90,
     CARRIER_MISSING = 127,
 };
-
-bool remote_find_serve(const char *program, struct st_pathname *out)
-{
-    int dir_size = (int)(strrchr(program, '/') - program);
-    (void)snprintf(out->text, sizeof out->text, "%.*s/strata-serve", dir_size, program);
-    return st_is_executable(out->text);
-}
 
 static void add_option(struct st_buf *config, const char *name, const char *value)
 {
@@ -74,7 +65,7 @@ static bool answer_fits(void *answer)
 
 /* said[0] gets the standard output, and said[1] the errors. Returns the exit status, or -1 if the
  * carrier had to be stopped. */
-static int run_carrier(const struct remote_post *post, const char *serve, struct st_buf said[2])
+static int run_carrier(const struct remote_post *post, struct st_buf said[2])
 {
     ST_AUTO(st_buf_release) struct st_buf config = {.alloc = st_alloc_libc()};
     write_config(post, &config);
@@ -82,12 +73,11 @@ static int run_carrier(const struct remote_post *post, const char *serve, struct
     char path[32];
     (void)snprintf(path, sizeof path, "/dev/fd/%d", config_fd);
 
-    const char *const by_serve[] = {serve, REMOTE_CARRY, path, NULL};
-    const char *const by_curl[] = {"curl", "-q",           "-sSg",          "-K", path,
-                                   "-w",   "%{http_code}", "--data-binary", "@-", NULL};
+    const char *const argv[] = {"curl", "-q",           "-sSg",          "-K", path,
+                                "-w",   "%{http_code}", "--data-binary", "@-", NULL};
     struct st_process carrier = {
         .kind = ST_PROCESS_DETACHED,
-        .argv = serve != NULL ? by_serve : by_curl,
+        .argv = argv,
         .environment = {(const char *const[]){"STRATA_SECRET", NULL}},
         .input = post->body,
         .kill_orphan = true,
@@ -161,15 +151,7 @@ static enum remote_fate fate_of(struct remote_post *post, int status, const stru
 enum remote_fate remote_post_by_carrier(struct remote_post *post)
 {
     struct st_buf said[2] = {{.alloc = st_alloc_libc()}, {.alloc = st_alloc_libc()}};
-    char program[ST_PATH_SIZE];
-    struct st_pathname serve;
-
-    int status = CARRIER_MISSING;
-    if (st_program_path(program) && remote_find_serve(program, &serve))
-        status = run_carrier(post, serve.text, said);
-    if (status == CARRIER_MISSING || status == CARRIER_LACKS_LIBCURL)
-        status = run_carrier(post, NULL, said);
-
+    int status = run_carrier(post, said);
     enum remote_fate fate = fate_of(post, status, said);
     st_buf_release(&said[0]);
     st_buf_release(&said[1]);

@@ -8,7 +8,7 @@
 
 #include "actions/machine/notify_store.h"
 
-/* The program that sends for `strata`: strata-serve if it is installed, because that may have libcurl. */
+/* The program that sends: the one that is running. */
 struct st_pathname notify_program(void);
 /* Starts the sender, unless it runs. Does not wait. The sender ends with this process. */
 void notify_start(const char *program, const char *tree, const char *state_dir);

@@ -1,7 +1,6 @@
 /* notify_main.c - the sender's process. */
 #include "actions/machine/notify_stop.h"
 #include "actions/output/escapes_and_times.h"
-#include "actions/remote/remote_post.h"
 #include "base/os/process.h"
 #include "base/os/this_process.h"
 #include "frontends/notify/notify.h"
@@ -127,8 +126,9 @@ static bool started;
 
 struct st_pathname notify_program(void)
 {
-    struct st_pathname own = {""}, server;
-    return st_program_path(own.text) && remote_find_serve(own.text, &server) ? server : own;
+    struct st_pathname own = {""};
+    (void)st_program_path(own.text);
+    return own;
 }
 
 void notify_start(const char *program, const char *tree, const char *state_dir)

@@ -1,49 +1,12 @@
 /*
- * notify_webhook.c - one HTTP post, which follows no redirection. The libcurl of a static program knows
- * neither the system's authorities nor its updates. So that build runs the program curl, like one without
- * libcurl, and like the program `strata`.
+ * notify_webhook.c - one HTTP post, which follows no redirection. The program curl carries it, because that has the
+ * system's authorities and updates.
  */
 #include "actions/output/escapes_and_times.h"
+#include "base/util/alloc.h"
 #include "frontends/notify/notify.h"
 
 #define USER_AGENT "strata/" STRATA_VERSION
-
-#ifdef HAVE_LIBCURL
-#include <curl/curl.h>
-
-static size_t keep_answer(char *bytes, size_t size, size_t count, void *answer)
-{
-    notify_output_add(answer, (struct st_str){bytes, size * count});
-    return size * count;
-}
-
-bool notify_post(const char *url, const char *header, const char *body, struct notify_error *error)
-{
-    CURL *curl = curl_easy_init();
-    struct curl_slist *headers = curl_slist_append(NULL, header);
-    CURLcode code = CURLE_OUT_OF_MEMORY;
-    struct notify_output answer = {""};
-    if (curl != NULL && headers != NULL) {
-        curl_easy_setopt(curl, CURLOPT_URL, url);
-        curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
-        curl_easy_setopt(curl, CURLOPT_POSTFIELDS, body);
-        curl_easy_setopt(curl, CURLOPT_USERAGENT, USER_AGENT);
-        curl_easy_setopt(curl, CURLOPT_TIMEOUT, (long)NOTIFY_SECONDS_MAX);
-        curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, keep_answer);
-        curl_easy_setopt(curl, CURLOPT_WRITEDATA, &answer);
-        curl_easy_setopt(curl, CURLOPT_HEADER, 1L);
-        curl_easy_setopt(curl, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L); /* those of a proxy */
-        code = curl_easy_perform(curl);
-    }
-    curl_slist_free_all(headers);
-    curl_easy_cleanup(curl);
-
-    (void)snprintf(error->text, sizeof error->text, "%s", curl_easy_strerror(code));
-    return notify_answer_read(answer.text, out_now_ms(), error);
-}
-
-#else
-#include "base/util/alloc.h"
 
 static void add_option(struct st_buf *config, const char *name, const char *value)
 {
@@ -73,4 +36,3 @@ bool notify_post(const char *url, const char *header, const char *body, struct n
     (void)notify_run(argv, st_buf_str(&config), &answer, error);
     return notify_answer_read(answer.text, out_now_ms(), error);
 }
-#endif

@@ -85,20 +85,18 @@ embedded_page = custom_target(input: page_files, output: 'embedded_page.c',
 
 serve_sources = files(
   'api.c',
-  'carry_request.c',
   'event_stream.c',
   'http_access.c',
   'http_replies.c',
   'http_routes.c',
   'markdown_tree.c',
   'metrics.c',
-  '../notify/notify_webhook.c', # again, with libcurl
   'run_commands.c',
   'serve_main.c',
   'state_changes.c',
 )
 
-serve_dependencies = [jansson, microhttpd, curl]
+serve_dependencies = [jansson, microhttpd]
 subdir('peers')
 if has_peers
   subdir('exchange')

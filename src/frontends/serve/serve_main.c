@@ -12,7 +12,6 @@
 #include "base/os/threads.h"
 #include "frontends/notify/notify.h"
 #include "frontends/serve/agents/agents.h"
-#include "frontends/serve/carry_request.h"
 #include "frontends/serve/cluster/cluster_supervisor.h"
 
 /* After an update, the old program starts the new one with these. */
@@ -70,7 +69,7 @@ int main(int argc, char **argv)
     static struct serve server;
     int status;
     st_background_set_program(find_strata);
-    if (carry_main(argc, argv, &status) || notify_main(argc, argv, &status))
+    if (notify_main(argc, argv, &status))
         return status;
 #ifdef HAVE_AGENTS
     if (agents_main(argc, argv, &status))

@@ -188,9 +188,6 @@ class Tls(RemoteWorld):
         self.relay: Relay = self.new_relay(context)
         self.job_env["STRATA_URL"] = self.relay.url
 
-        # Without strata-serve beside it, the program uses curl.
-        self.programs = [STRATA, shutil.copy(STRATA, self.marks)]
-
     def make_certificate(self, name: str) -> tuple[str, str]:
         key, certificate = self.home / f"{name}.key", self.home / f"{name}.pem"
         subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", f"/CN={name}", "-addext",
@@ -200,11 +197,10 @@ class Tls(RemoteWorld):
         return str(certificate), "sha256//" + base64.b64encode(hashlib.sha256(public).digest()).decode()
 
     def test_a_pin_a_certificate_or_the_roots_prove_the_server(self) -> None:
-        for program in self.programs:
-            for env in {"STRATA_PIN": self.pin}, {"STRATA_CERT": self.certificate}, {"SSL_CERT_FILE": self.certificate}:
-                value = '"\\' * 30000
-                self.job("fact", "set", "a", "b", value, env=env, program=program)
-                self.assertEqual(self.job("fact", "get", "a", "b", env=env, program=program).stdout.decode(), value + "\n")
+        for env in {"STRATA_PIN": self.pin}, {"STRATA_CERT": self.certificate}, {"SSL_CERT_FILE": self.certificate}:
+            value = '"\\' * 30000
+            self.job("fact", "set", "a", "b", value, env=env)
+            self.assertEqual(self.job("fact", "get", "a", "b", env=env).stdout.decode(), value + "\n")
         self.assertEqual(list(self.job_dir.iterdir()), [])
 
     def test_a_caller_that_ignores_sigchld_gets_its_answer(self) -> None:
@@ -214,9 +210,13 @@ class Tls(RemoteWorld):
 
     def test_an_unproven_server_gets_no_secret(self) -> None:
         certificate, pin = self.make_certificate("other")
-        for program in self.programs:
-            for env in None, {"STRATA_PIN": pin}, {"STRATA_CERT": certificate}:
-                self.assertIn(b"could not be verified", self.job("add", "one", env=env, program=program, status=4).stderr)
+        for env in None, {"STRATA_PIN": pin}, {"STRATA_CERT": certificate}:
+            self.assertIn(b"could not be verified", self.job("add", "one", env=env, status=4).stderr)
+        self.assertEqual(self.relay.requests, [])
+
+    def test_without_curl_nothing_is_sent(self) -> None:
+        env = {"STRATA_PIN": self.pin, "PATH": str(self.job_dir)}
+        self.assertIn(b"install curl", self.job("add", "one", env=env, status=1).stderr)
         self.assertEqual(self.relay.requests, [])
 
     @unittest.skipUnless(shutil.which("ps"), "needs ps")
@@ -227,10 +227,9 @@ class Tls(RemoteWorld):
             listings.append(subprocess.check_output(["ps", "-A", "-ww", "-o", "args="]))
             return forward()
         self.relay.policy = look
-        for program in self.programs:
-            self.job("list", env={"STRATA_PIN": self.pin}, program=program)
+        self.job("list", env={"STRATA_PIN": self.pin})
 
-        self.assertEqual([b"/dev/fd/" in listing for listing in listings], [True, True])
+        self.assertEqual([b"/dev/fd/" in listing for listing in listings], [True])
         self.assertFalse(self.secret.encode() in b"".join(listings))
 
 

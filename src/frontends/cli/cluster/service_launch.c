@@ -2,7 +2,6 @@
 #include "frontends/cli/cluster/cli_cluster.h"
 
 #include "actions/machine/service_unit.h"
-#include "actions/remote/remote_post.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/listener.h"
 #include "base/os/process.h"
@@ -18,9 +17,10 @@
 
 const char *cli_find_server(struct cli *c, const char *program)
 {
-    struct st_pathname path;
-    if (remote_find_serve(program, &path))
-        return cli_format(c, "%s", path.text);
+    int dir_size = (int)(strrchr(program, '/') - program);
+    const char *path = cli_format(c, "%.*s/strata-serve", dir_size, program);
+    if (st_is_executable(path))
+        return path;
 
     cli_refuse(c, STRATA_NOT_FOUND,
                "docs/reference/systems.md says what its build needs; `strata top` works without it",
