@@ -101,4 +101,4 @@ of_library=$(needs "libstrata0/usr/$lib/libstrata.so.$version")
 package strata devel programs "Depends: $of_programs, curl
 Recommends: git"
 package libstrata0 libs 'shared library' "Depends: $of_library"
-package libstrata-dev libdevel headers "Depends: libstrata0 (= $version), libsqlite3-dev, libmd4c-dev, libutf8proc-dev"
+package libstrata-dev libdevel headers "Depends: libstrata0 (= $version), libsqlite3-dev, libmd4c-dev, libutf8proc-dev, nettle-dev"

@@ -18,9 +18,9 @@ licences() {
 strata-serve contains GNU libmicrohttpd, GnuTLS and libtasn1 under the GNU Lesser General Public License 2.1 or later, and
 Nettle, mini-gmp and libunistring under the GNU Lesser General Public License 3 or later. Their copyright belongs to the
 Free Software Foundation, Christian Grothoff, Nikos Mavrogiannopoulos, Niels Möller and the other authors that their sources
-name. The end of this file lists those sources.
+name. strata contains the SHA-256 of Nettle, under the same licence. The end of this file lists those sources.
 
-You may link strata-serve with your own versions of these libraries. In the source of Strata $version, name them in
+You may link both programs with your own versions of these libraries. In the source of Strata $version, name them in
 packaging/pins.txt and run packaging/build.sh. Or run make, which uses the shared libraries of your system.
 
 END

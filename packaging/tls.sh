@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154,SC2046 # libraries.sh sets the variables; lists of words
 # tls.sh - the recipes of libraries.sh for the TLS of strata-serve: Nettle, GnuTLS and libcurl.
+# strata takes only SHA-256 from Nettle.
 #
 # Their configure scripts would take longer with zig than the compilation does. So each recipe states what they
 # would find on our two systems. All four platforms are little-endian, with 64 bits.

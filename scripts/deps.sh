@@ -12,7 +12,7 @@
 set -eu
 
 build="gcc libc6-dev meson ninja-build pkg-config libsqlite3-dev libjansson-dev libxxhash-dev
-       libmd4c-dev libutf8proc-dev libyaml-dev libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev
+       libmd4c-dev libutf8proc-dev libyaml-dev nettle-dev libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev
        python3-xstatic-dagre node-diff curl"
 check="libcmocka-dev bats jq python3 git procps openssl strace libfuse3-dev"
 [ "$(id -u)" -eq 0 ] || check="$check fuse3" # only root can mount without fusermount3
@@ -47,7 +47,7 @@ esac
 if ! command -v dpkg-query >/dev/null || ! command -v apt-get >/dev/null; then
     echo "deps.sh: this is not Debian; install the counterparts of these packages: $wanted"
     if command -v brew >/dev/null; then
-        echo "deps.sh: for the build, run: brew install meson pkgconf sqlite jansson xxhash md4c utf8proc libyaml" \
+        echo "deps.sh: for the build, run: brew install meson pkgconf sqlite jansson xxhash md4c utf8proc libyaml nettle" \
             "libmicrohttpd gnutls node && npm ci --prefix src/frontends/serve --ignore-scripts"
     fi
     exit 0

@@ -16,7 +16,7 @@ missing() {
     for tool in "${compiler%% *}" meson ninja pkg-config; do
         command -v "$tool" >/dev/null || printf ' %s' "$tool"
     done
-    for library in sqlite3 jansson md4c libutf8proc libxxhash yaml-0.1; do
+    for library in sqlite3 jansson md4c libutf8proc libxxhash yaml-0.1 nettle; do
         pkg-config --exists "$library" >/dev/null 2>&1 || printf ' %s' "$library"
     done
 }

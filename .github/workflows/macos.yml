@@ -16,7 +16,7 @@ jobs:
       - name: Build
         id: build
         run: |
-          brew install meson pkgconf sqlite jansson libyaml xxhash md4c utf8proc libmicrohttpd gnutls node
+          brew install meson pkgconf sqlite jansson libyaml xxhash md4c utf8proc nettle libmicrohttpd gnutls node
           PKG_CONFIG_PATH=$(brew --prefix sqlite)/lib/pkgconfig
           export PKG_CONFIG_PATH
           echo "PKG_CONFIG_PATH=$PKG_CONFIG_PATH" >>"$GITHUB_ENV"

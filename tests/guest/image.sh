@@ -17,7 +17,7 @@ tree=$out/tree
 users="ann bob git"
 system="linux-image-cloud-amd64 systemd-sysv dbus-user-session libpam-systemd polkitd openssh-server procps git curl"
 # The guest has no network, so it must already have what Strata's package depends on.
-libraries="libsqlite3-0 libjansson4 libyaml-0-2 libmd4c0 libutf8proc2 libmicrohttpd12 libcurl4"
+libraries="libsqlite3-0 libjansson4 libyaml-0-2 libmd4c0 libutf8proc2 libnettle8 libmicrohttpd12 libcurl4"
 
 bootstrap() { # DIR
     mmdebstrap --quiet --variant=apt --aptopt='Acquire::Check-Valid-Until "false"' --include="$system $libraries" \

@@ -17,7 +17,7 @@ PURE = r"""mem(chr|rchr|cmp|cpy|mem|move|set) bcmp str(?!chrnul)\w+ stpcpy (m|c|
     open_memstream fmemopen getenv errno_location abort assert_fail ctype_\w+ is(alnum|alpha|cntrl|punct|print|x?digit|space|lower|upper)
     to(lower|upper) gmtime_r timegm dirname fnmatch iconv(_open|_close)? pthread_mutex_(un)?lock
     json_(?!(load|dump)(_file|fd))\w+ sqlite3_\w+ XXH\w+
-    MHD_\w+ curl_\w+ gnutls_\w+ hton[ls] md_parse yaml_(parser|event)_\w+ utf8proc_\w+ jansson_version_str
+    MHD_\w+ curl_\w+ gnutls_\w+ nettle_\w+ hton[ls] md_parse yaml_(parser|event)_\w+ utf8proc_\w+ jansson_version_str
     GLOBAL_OFFSET_TABLE_ stack_chk_\w+ (a|ub|t)san_\w+ (start|stop)_asan_\w+ gcov_\w+ aarch64_\w+ \w+[dt]i[234]"""
 LINUX = r"""(inotify|pidfd|timerfd|epoll|memfd)_\w+ eventfd signalfd prctl syscall statx f?statfs renameat2 \w+xattr
     pipe2 ppoll accept4 fdatasync mempcpy strchrnul reallocarray qsort_r close_range getrandom madvise fallocate"""

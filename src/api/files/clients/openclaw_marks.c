@@ -1,9 +1,9 @@
 /* openclaw_marks.c - see openclaw_marks.h. */
 #include "api/files/clients/openclaw_marks.h"
 
-#include "base/os/process.h"
-
-#include <inttypes.h>
+#include <nettle/base16.h>
+#include <nettle/sha2.h>
+#include <nettle/version.h>
 #include <sqlite3.h>
 #include <stdlib.h>
 
@@ -102,40 +102,22 @@ bool st_openclaw_is_near(const strata *s, const struct st_memory_path *file)
 
 /* --- the keys of a workspace ------------------------------------------------------------------ */
 
-static bool run_sha256(struct st_str text, char out[SHA256_SIZE + 1])
+static void sha256_in_hex(struct st_str text, char out[SHA256_SIZE + 1])
 {
-    ST_AUTO(st_buf_release) struct st_buf printed = st_buf_new();
-    struct st_process p = {
-        .kind = ST_PROCESS_DETACHED,
-        .argv = (const char *[]){"/bin/sh", "-c", "PATH=$PATH:/usr/bin; sha256sum || shasum -a 256",
-                                 NULL},
-        .input = text,
-        .take = st_process_take_output,
-        .arg = &printed};
-    if (st_process_run(&p) != 0 || printed.n < SHA256_SIZE)
-        return false;
-
-    memcpy(out, printed.p, SHA256_SIZE);
+    struct sha256_ctx context;
+    uint8_t digest[SHA256_DIGEST_SIZE];
+    sha256_init(&context);
+    sha256_update(&context, text.n, (const uint8_t *)text.p);
+#if NETTLE_VERSION_MAJOR >= 4
+    sha256_digest(&context, digest);
+#else
+    sha256_digest(&context, sizeof digest, digest);
+#endif
+    base16_encode_update(out, sizeof digest, digest);
     out[SHA256_SIZE] = '\0';
-    return true;
 }
 
-/* A key is the SHA-256 of a path. The library has no code for that, so a file keeps each result. */
-static bool key_of_path(const strata *s, const char *path, char out[SHA256_SIZE + 1])
-{
-    struct st_pathname kept =
-        st_path_in(s->files->home, "openclaw-%016" PRIx64, st_checksum(path, strlen(path)));
-    if (st_file_head(kept.text, out, SHA256_SIZE + 1) == SHA256_SIZE)
-        return true;
-    if (!run_sha256(st_str_of(path), out))
-        return false;
-
-    struct st_fault ignored;
-    (void)st_file_put_shared(s->log.env, kept.text, st_str_of(out), true, &ignored);
-    return true;
-}
-
-/* OpenClaw keys a mark by the path that it sees, and that differs in a container. */
+/* OpenClaw keys a mark by the SHA-256 of the path that it sees, and that differs in a container. */
 struct workspace_keys {
     char on_host[SHA256_SIZE + 1];
     char in_container[SHA256_SIZE + 1]; /* "": it is not mounted in the usual way */
@@ -151,8 +133,9 @@ static bool find_keys(const strata *s, const struct st_memory_path *file, int pl
                       struct workspace_keys *out)
 {
     char real[ST_PATH_SIZE];
-    if (!st_real_path(workspace_of(s, file).text, real) || !key_of_path(s, real, out->on_host))
+    if (!st_real_path(workspace_of(s, file).text, real))
         return false;
+    sha256_in_hex(st_str_of(real), out->on_host);
 
     struct st_pathname usual = st_path_in(state_at(s, file, place).text, "workspace");
     const char *name = NULL;
@@ -160,8 +143,9 @@ static bool find_keys(const strata *s, const struct st_memory_path *file, int pl
         name = last_part_with(real, "");
     else if (has_soul(real) && st_exists(usual.text) && !has_soul(usual.text))
         name = "workspace";
-    return name == NULL ||
-           key_of_path(s, st_path_in(CONTAINER_STATE, "%s", name).text, out->in_container);
+    if (name != NULL)
+        sha256_in_hex(st_str_of(st_path_in(CONTAINER_STATE, "%s", name).text), out->in_container);
+    return true;
 }
 
 /* --- the marks -------------------------------------------------------------------------------- */
@@ -191,24 +175,22 @@ struct found_mark {
 
 /* A container may use any other path. Then a mark that was made for this very text is the file's.
  * `trusted` and `distrusted` have the hashes of the texts that OpenClaw has marked under other paths. */
-static bool mark_by_text(const strata *s, const struct st_memory_path *file, const char *trusted,
+static void mark_by_text(const strata *s, const struct st_memory_path *file, const char *trusted,
                          const char *distrusted, struct found_mark *out)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     struct st_fault ignored;
     struct st_pathname path = st_path_in(workspace_of(s, file).text, "%s", file->name);
     if (st_file_get(path.text, HASHED_SIZE_MAX, &text, NULL, &ignored) != ST_OK || text.n == 0)
-        return true;
+        return;
 
     char hash[SHA256_SIZE + 1];
-    if (!run_sha256(st_buf_str(&text), hash))
-        return false;
+    sha256_in_hex(st_buf_str(&text), hash);
     if (strstr(distrusted, hash) != NULL)
         out->mark = ST_TRUST_DENIED;
     else if (strstr(trusted, hash) != NULL)
         out->mark = ST_TRUST_GIVEN;
     out->is_by_text = out->mark != ST_TRUST_UNMARKED;
-    return true;
 }
 
 /* Each agent of the Gateway may have a file with this name. */
@@ -231,10 +213,9 @@ static bool read_rows(const strata *s, const struct st_memory_path *file, int pl
     }
     if (step != SQLITE_DONE || trusted.failed || distrusted.failed)
         return false;
-    if (out->mark != ST_TRUST_UNMARKED || trusted.n + distrusted.n == 0)
-        return true;
-
-    return mark_by_text(s, file, st_buf_text(&trusted), st_buf_text(&distrusted), out);
+    if (out->mark == ST_TRUST_UNMARKED && trusted.n + distrusted.n > 0)
+        mark_by_text(s, file, st_buf_text(&trusted), st_buf_text(&distrusted), out);
+    return true;
 }
 
 static bool read_database(const strata *s, const struct st_memory_path *file, int place,
