@@ -9,6 +9,7 @@
 #include "base/util/text_scan.h"
 
 #include <string.h>
+#include <utf8proc.h>
 
 /* --- time ------------------------------------------------------------------------------------- */
 
@@ -185,6 +186,18 @@ void out_put_with_tabs(FILE *f, struct st_str text)
         if (column.n < before)
             (void)fputc('\t', f);
     }
+}
+
+int out_width(const char *text)
+{
+    int width = 0;
+    while (*text != '\0') {
+        utf8proc_int32_t code;
+        utf8proc_ssize_t size = utf8proc_iterate((const utf8proc_uint8_t *)text, -1, &code);
+        width += size > 0 ? utf8proc_charwidth(code) : 1;
+        text += size > 0 ? size : 1;
+    }
+    return width;
 }
 
 const char *out_clean(const char *text, char *out, size_t size)

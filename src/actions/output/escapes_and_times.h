@@ -64,6 +64,9 @@ struct out_excerpt out_first_line(const char *text);
 /* "ann on laptop", or "laptop" if the author has only that name too. */
 struct out_excerpt out_author_on(const char *author, const char *replica);
 
+/* The columns that a text takes in a terminal. */
+int out_width(const char *text);
+
 /* A copy of text for a message: valid UTF-8, no control characters, cut to fit. Returns out. */
 const char *out_clean(const char *text, char *out, size_t size);
 

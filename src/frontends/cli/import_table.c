@@ -4,6 +4,8 @@
 #include "engine/causal/task.h"
 #include "frontends/cli/common/cli.h"
 
+#include <sys/param.h>
+
 /* Widths in the table of a dry run. Bytes. */
 #define KEY_WIDTH_MAX   24
 #define TITLE_WIDTH_MAX 120
@@ -88,7 +90,7 @@ static int key_width(const struct import *im)
 {
     size_t width = strlen("KEY");
     for (size_t i = 0; i < im->task_count; i++) {
-        size_t size = strlen(key_shown(&im->tasks[i], im->tasks[i].key));
+        size_t size = (size_t)out_width(key_shown(&im->tasks[i], im->tasks[i].key));
         if (size > width && size <= KEY_WIDTH_MAX)
             width = size;
     }
@@ -102,8 +104,9 @@ static void put_row(const strata_task_item *item, const struct st_import_report 
     if (has_priority(item, task))
         (void)snprintf(priority, sizeof priority, "P%c", '0' + task->priority);
 
-    printf("%-6s  %-*s  %-15s  %-4s  ", effect_word(task->effect), width,
-           out_clean(key_shown(item, task->key), key, sizeof key),
+    (void)out_clean(key_shown(item, task->key), key, sizeof key);
+    int padding = MAX(width - out_width(key), 0);
+    printf("%-6s  %s%*s  %-15s  %-4s  ", effect_word(task->effect), key, padding, "",
            out_clean(task->state, state, sizeof state), priority);
     put_cut(task->title, TITLE_WIDTH_MAX);
     put_remarks(item, task);

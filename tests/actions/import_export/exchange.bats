@@ -134,6 +134,15 @@ refused() { # refused NAME CONTENT MESSAGE [OPTION...]
     has "$stderr" 'line 3: column 2 has no name'
 }
 
+@test "the table of a dry run lines up keys by their width" {
+    printf '%s\n' '{"id":"日本語","title":"one"}' '{"id":"café","title":"two"}' >issues.jsonl
+    try 0 import issues.jsonl --dry-run
+    has "$output" 'WOULD   KEY     STATE'
+    has "$output" 'add     日本語  '
+    has "$output" 'add     café    '
+    hasnt "$output" 'add     café     '
+}
+
 @test "--skip-broken names each line that it leaves out, and no other" {
     printf '%s\n' entity,attribute,value 'a,b,"open' c,d,e 'f,g,"h"' i,j,k >a.csv
     try 0 import a.csv --skip-broken --json

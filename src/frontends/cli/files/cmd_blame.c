@@ -27,26 +27,17 @@ static struct out_excerpt author_of(const json_t *line)
     return out_author_on(out_author(line), out_json_get(line, "replica"));
 }
 
-/* The characters of a text in UTF-8. */
-static int width_of(const char *text)
-{
-    int width = 0;
-    for (; *text != '\0'; text++)
-        width += ((unsigned char)*text & 0xc0) != 0x80;
-    return width;
-}
-
 static void put_lines(const json_t *lines)
 {
     int width = 0;
     for (size_t i = 0; i < json_array_size(lines); i++)
-        width = MAX(width, width_of(author_of(json_array_get(lines, i)).text));
+        width = MAX(width, out_width(author_of(json_array_get(lines, i)).text));
 
     for (size_t i = 0; i < json_array_size(lines); i++) {
         const json_t *line = json_array_get(lines, i);
         const char *text = out_json_get(line, "text");
         struct out_excerpt author = author_of(line);
-        cli_put("%s%*s  %s %4zu  ", author.text, width - width_of(author.text), "",
+        cli_put("%s%*s  %s %4zu  ", author.text, width - out_width(author.text), "",
                 out_json_get(line, "time"), i + 1);
         out_put_text(stdout, text, strlen(text), 0);
         (void)putchar('\n');

@@ -45,6 +45,14 @@ revert_to_save() { # revert_to_save FILE REPLICA
         '[.data.changes[] | select(.change == "edited" and .authors[0].replica == $of)][-1].time')"
 }
 
+@test "blame lines up authors by their width" {
+    git -C $B config user.name 山田
+    echo '- by hand' >>$B/plan.md
+    on $B track .
+    syncs $B $A
+    has "$(on $A blame plan.md)" $'\n山田 on pi         2'
+}
+
 @test "blame and the timeline name the agent, else the Git user, and the machine" {
     on $B track .
     echo '- by hand' >>$B/plan.md
