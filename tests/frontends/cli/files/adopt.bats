@@ -178,10 +178,10 @@ END
 }
 
 @test "the file keeps its encoding, and gets its earlier bytes back" {
-    printf '# Caf\351\r\n\r\n- [ ] cr\350me\r\n' >before
+    printf '# Café\r\n\r\n- [ ] crème\r\n' | iconv -f UTF-8 -t UTF-16 >before
     adopt <before
     strata done 1
-    same "$(LC_ALL=C grep -c $'\[x\].* cr\350me\r$' QUEUE.md)" 1
+    same "$(iconv -f UTF-16 -t UTF-8 QUEUE.md | grep -c $'\[x\].* crème\r$')" 1
     try 0 view remove queue --restore
     cmp before QUEUE.md
     states "1 done"

@@ -610,13 +610,15 @@ EOF
     has "$stderr" "over the limit"
     same "$(stat -c %s huge.md)" 70000000
     same "$(strata view list 2>&1)" "strata: note: there are no views here; \`strata view add heartbeat\` makes one"
-    # NUL bytes and invalid UTF-8 inside a block stay, as text below it
+    # NUL bytes and invalid UTF-8 inside a block are named, and stay
     strata view add facts --file f.md >/dev/null
     sed -i '$ i | a | b | \x00 |\n| a | c | \xff\xfe |' f.md
+    cp f.md before
     try 0 status
-    has "$stderr" "2 unread parts of the view"
-    same "$(tail -2 f.md | tr '\0' '0' | xxd -p)" "$(printf '| a | b | 0 |\n| a | c | \xff\xfe |\n' | xxd -p)"
+    has "$stderr" "of f.md is not text in UTF-8"
+    cmp before f.md
     try 1 fact get a b
+    LC_ALL=C sed -i '/^| a | [bc] | /d' f.md
     # a line of 10 MB
     { head -n -1 f.md; printf '| a | d | '; head -c 10000000 /dev/zero | tr '\0' y; printf ' |\n'; } >g.md
     mv g.md f.md

@@ -257,7 +257,7 @@ driver() {
     echo base >base
     echo ours >ours
     printf 'a\0b\1\0\0\2' >binary
-    for side in 'missing:cannot open' '.:is not a file' 'binary:is it a text'; do
+    for side in 'missing:cannot open' '.:is not a file' 'binary:line 1 of theirs is not text'; do
         run ! strata merge-driver base ours "${side%:*}" 7 x.c
         has "$output" "${side#*:}"
         same "$(cat ours)" ours
