@@ -1,6 +1,5 @@
 #!/usr/bin/env bats
 # service.bats - notifications from real sync services to a webhook on loopback.
-# The program with the fake clock has no strata-serve beside it, so it sends like a build without one.
 
 load ../../support/helpers
 load ../../support/remote_ledger
