@@ -16,3 +16,4 @@ test('compat-state', files('state.py'), args: ['check', strata], suite: 'compat'
 test('compat-cli', files('cli.py'), args: strata, suite: 'compat', timeout: 300)
 test('compat-api', files('check-api.sh'), args: meson.project_build_root(), env: cli_env, depends: libstrata,
   suite: 'compat', timeout: 300)
+subdir('frozen')
