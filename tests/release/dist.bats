@@ -21,7 +21,7 @@ start_registry() {
     for archive in *.tar.gz strata-coord-*64-*.tgz "$DIST_BUILD"/registry/*; do
         list=$(tar -tf "$archive")
         for name in bin/strata man1/strata-add.1 completions/strata /_strata strata.fish THIRD-PARTY \
-            docs/guides/tour.md docs/concepts/layers.svg docs/page.png; do
+            CHANGELOG.md docs/guides/tour.md docs/concepts/layers.svg docs/page.png; do
             has "$list" $name
         done
     done

@@ -1,7 +1,7 @@
 /*
  * agents.c - the actions `beat`, `agent list`, `agent register` and `agent retire`.
  *
- * The next heartbeat repairs one that is lost. So a heartbeat does not wait for the disk.
+ * The next heartbeat repairs one that is lost. So a heartbeat waits for the disk only if it has a new status.
  */
 #include "actions/dispatch/action.h"
 
