@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# v2.bats - what version 0.2.0 adds for scripts, checked in a workspace that it wrote (make-state-v2.sh).
+# v2.bats - a workspace that version 0.2.0 wrote (make-state-v2.sh) shows everything.
 
 load ../support/helpers
 
@@ -10,12 +10,6 @@ setup() {
     export STRATA_AGENT=ann GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1
     tar -C "$BATS_TEST_TMPDIR" -xf "$BATS_TEST_DIRNAME/state-v2.tar.gz"
     cd "$BATS_TEST_TMPDIR/desk"
-}
-
-in_new_clone() {
-    git init -q --bare ../hub
-    git clone -q ../hub ../clone
-    cd ../clone
 }
 
 @test "stored edits give the same text and the same case on both copies" {
@@ -43,44 +37,7 @@ in_new_clone() {
     try 0 log verify
 }
 
-@test "renewals and releases answer in JSON" {
-    in_new_clone
-    try 0 init --new
-    token=$(strata lock acquire db)
-    try 0 lock renew db --token "$token" --json
-    json ".data | .name == \"db\" and .token == $token"
-    try 0 fence db "$token" --json
-    json ".data | .name == \"db\" and .token == $token and .held"
-    try 0 lock release db --token "$token" --json
-    json ".data | .name == \"db\" and .token == $token and .held == false"
-    token=$(strata reserve src)
-    try 0 reserve release src --token "$token" --json
-    json ".data | .pattern == \"src\" and .token == $token and .held == false"
-}
-
-@test "restored" {
+@test "restored does not make an unpacked copy the coordinator" {
     try 0 restored --json
     json '.data.here == false'
-    in_new_clone
-    try 0 init --new
-    try 0 restored --by eve --reason snapshot --json
-    json .data.here
-    try 117 once --key unknown -- true
-    person 0 coordinator clear --by eve --evidence checked
-    try 0 once --key new -- true
-}
-
-@test "--git-records" {
-    in_new_clone
-    try 0 init --git-records --help
-    try 0 init --new
-    try 0 sync origin --yes --git-records
-    has "$(git config --get-all remote.origin.fetch)" refs/strata/
-    [ -x .git/hooks/pre-push ]
-}
-
-@test "help --all" {
-    try 0 help --all
-    has "$output" restored
-    has "$output" merge-state
 }

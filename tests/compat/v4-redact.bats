@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# v4-redact.bats - a workspace that 0.4.0 has redacted.
+# v4-redact.bats - a workspace that 0.4.0 has redacted, and a redaction in one of 0.1.0.
 
 load ../support/helpers
 
@@ -23,4 +23,12 @@ setup() {
     strata fact set db again hunter2-hunter2
     strata redact
     same "$(strata fact get db again)" "$(cat marker)"
+}
+
+@test "a file that 0.1.0 has tracked keeps its lines, and redact says what stays" {
+    tar -C .. -xzf "$BATS_TEST_DIRNAME/state-v1.tar.gz"
+    cd ../desk
+    try 0 redact 'seven of pi' --yes
+    has "$output" "under version 0.1.0"
+    has "$(strata fact get file:MEMORY.md text)" $'six\nseven of pi\n- appended'
 }

@@ -10,7 +10,7 @@
  *    `add` take it, and `show`, the timeline and JSON have it. With LARGE, listings leave it out. The name
  *    of a duration ends with `_ms`. If `min` is above 0, writing 0 removes the value.
  * 2. For the dashboard, add it to types.d.ts and task_sheet.js in frontends/serve/dashboard/.
- * 3. List it in docs/reference/json.md, add a check to tests/compat/, and run `make manual`.
+ * 3. List it in docs/reference/json.md, add a test of it, and run `make manual`.
  *
  * A field that decides whether a task is ready also needs a constant below, the flag IN_SUMMARY, and its
  * meaning in task_apply.c.

@@ -39,3 +39,10 @@ step() {
     step fact/get '{"words": [["entity", "a"], ["attribute", "x"]], "text": true}'
     json '.error | .code == "not_found" and .recorded == false'
 }
+
+@test "the tag of a request is stored, and is shown as no operation" {
+    STRATA_URL=$url STRATA_SECRET=$secret "$STRATA" once --key k -- true
+    grep -q strata:request .strata/strong/log/*/*.jsonl
+    same "$(strata op list --json | jq -c '[.. | .key? // empty]')" '["k"]'
+    hasnt "$(strata log --ops --json)" strata:request
+}

@@ -45,6 +45,8 @@ pending_count() { # pending_count FOLDER
     gives "" locked b 'find . -name "[0-9]*.txt"'
     same "$(pending_count a) $(pending_count b)" "0 0"
 
+    try 0 -C b pending --unseen --json
+    json '.data.removals[0] | .kind == "deletion" and .evidence.count == 12 and .answers[0].name == "restore"'
     try 0 -C b pending --unseen
     has "$output" "deleted 12 files"
     undo=$(grep -o 'strata resolve .* --restore.*' <<<"$output")

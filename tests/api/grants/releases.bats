@@ -74,3 +74,24 @@ lost_race() {
     run -0 --separate-stderr locked b true
     has "$stderr" "changes on a did not follow"
 }
+
+@test "what a release names is not in the log of operations, and outlasts an archive" {
+    put a/count.txt 0
+    put a/key.md none
+    create
+    join
+    on a
+    try 0 lock numbers -- sh -c "echo 1 >count.txt; echo $TOKEN >key.md"
+    has "$stderr" "did not follow the release: key.md"
+
+    on b
+    try 0 lock numbers -- true
+    same "$(cat count.txt)" 1
+    try 0 log --ops --json
+    run ! grep -F strata:records <<<"$output"
+    try 0 audit
+    archive_all
+
+    try 0 lock numbers -- true
+    has "$stderr" "did not follow: key.md (on a: "
+}

@@ -242,3 +242,10 @@ outage() { # outage HOURS
     syncs a
     same "$(alarms a)" ""
 }
+
+@test "health warns of a silent service" {
+    pass_hours 25
+    syncs a
+    try 0 -C a health --json
+    json '.data | any(.warnings[]; .kind == "silent_replica") and .replica_states[1].heartbeat_at'
+}

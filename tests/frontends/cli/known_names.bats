@@ -31,7 +31,7 @@ free --reason=a
 handoff
 hook --client=claude
 import --skip-broken
-init --no-wake --wake
+init --git-records --no-wake --wake
 issue view
 list --for=a --review
 log --all --before=1 --by=a --file=a --key=a --kind=task --task=1 --until=1h
@@ -84,4 +84,10 @@ next id how more ahead take_over or_message
 plan id text for agent action comment accept reject handoff assign reopen cancel
 message question answers
 LIST
+}
+
+@test "help --all" {
+    try 0 help --all
+    has "$output" restored
+    has "$output" merge-state
 }

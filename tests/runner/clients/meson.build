@@ -24,3 +24,4 @@ command_tests += {'sessions': files('sessions.py')}
 # The clients themselves, which are large: `make judges`.
 test('mcp-clients', files('clients.sh'), args: meson.project_build_root() / 'clients', env: cli_env, depends: programs,
   suite: 'clients', timeout: 7200)
+command_tests += {'turn-numbers': files('turn_numbers.bats')}

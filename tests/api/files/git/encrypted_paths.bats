@@ -131,3 +131,25 @@ encrypt() { # encrypt REPOSITORY PATTERN...
     syncs a
     hub_has hidden-note
 }
+
+@test "a file that was shared before Git encrypted it goes on syncing, and status warns until it is named" {
+    put a/MEMORY.md '- one'
+    create
+    encrypt a '*.md'
+    cp a/.gitattributes b
+    echo '- two' >>a/MEMORY.md
+    put a/later.md hidden-note
+    syncs a
+    join
+    same "$(cat b/*.md)" $'- one\n- two'
+    run ! hub_has hidden-note
+    try 0 -C a status
+    has "$output" "Git encrypts MEMORY.md, but Strata shares the plain text"
+
+    try 0 -C a track MEMORY.md
+    echo '- three' >>b/MEMORY.md
+    syncs b a
+    same "$(cat a/MEMORY.md)" $'- one\n- two\n- three'
+    try 0 -C a status --json
+    json 'all(.data.warnings[]; .kind != "plain_text")'
+}

@@ -60,3 +60,4 @@ test('beside-git-undos-recurring', files('git_undos.py'), args: ['--with', 'recu
 test('beside-git-queue-without-reflog', files('queue_histories.py'), args: ['--no-reflog'], env: cli_env + in_memory, depends: strata, timeout: 900)
 test('beside-git-queue-histories', files('queue_histories.py'), env: cli_env + in_memory, depends: strata, timeout: 900)
 command_tests += {'encrypted-paths': files('encrypted_paths.bats')}
+command_tests += {'git-merge-bases': files('merge_bases.bats')}

@@ -3,9 +3,12 @@
 
 load ../../../support/helpers
 
-@test "the fields of an operation, and its stored description" {
+setup() {
     program_alone
     in_workspace
+}
+
+@test "the fields of an operation, and its stored description" {
     strata add one && strata claim 1
     try 0 once -k k -- echo hi
     try 0 op show k --json
@@ -19,8 +22,6 @@ load ../../../support/helpers
 }
 
 @test "the fields of reservations and unlock" {
-    program_alone
-    in_workspace
     try 0 reserve a b/ --json
     json '.data | .pattern == "a" and .reserved == [{pattern: "a", token: 1}, {pattern: "b/**", token: 2}]'
     try 0 reserve release a --json
@@ -33,8 +34,6 @@ load ../../../support/helpers
 }
 
 @test "op machine-off is for a person, and for an operation on a lost machine" {
-    program_alone
-    in_workspace
     try 117 once -k k -- sh -c 'kill -9 $$'
     try 4 op machine-off k --evidence unplugged
     person 3 op machine-off k --evidence unplugged --by pat
@@ -42,9 +41,28 @@ load ../../../support/helpers
 }
 
 @test "op begin --per prints the token, and the key with its period" {
-    program_alone
-    in_workspace
     try 0 op begin --key brief --per month --tz UTC
     [[ $output =~ ^[0-9]+\ brief@[0-9]{4}-[0-9]{2}$ ]]
     try 0 op start "${output#* }" --token "${output% *}"
+}
+
+@test "renewals and releases answer in JSON" {
+    token=$(strata lock acquire db)
+    try 0 lock renew db --token "$token" --json
+    json ".data | .name == \"db\" and .token == $token"
+    try 0 fence db "$token" --json
+    json ".data | .name == \"db\" and .token == $token and .held"
+    try 0 lock release db --token "$token" --json
+    json ".data | .name == \"db\" and .token == $token and .held == false"
+    token=$(strata reserve src)
+    try 0 reserve release src --token "$token" --json
+    json ".data | .pattern == \"src\" and .token == $token and .held == false"
+}
+
+@test "after restored, a new key waits until an operator clears the ledger" {
+    try 0 restored --by eve --reason snapshot --json
+    json .data.here
+    try 117 once --key unknown -- true
+    person 0 coordinator clear --by eve --evidence checked
+    try 0 once --key new -- true
 }

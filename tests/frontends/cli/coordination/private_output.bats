@@ -80,3 +80,17 @@ token_is_nowhere() {
     effect 0 harmless
     same "$stderr" ""
 }
+
+@test "the stored form of a private result" {
+    effect 0 private --private-output
+    try 0 op show private --json
+    json '.data.result == "strata-result 1 exit=0 out=0 err=68 cut=0\n" +
+        "strata: note: its output was not saved, because of --private-output\n"'
+}
+
+@test "the option does not change what a key stands for, or what an earlier run has saved" {
+    effect 0 public
+    effect 0 public --private-output
+    same "$output" "result of public"
+    same "$(cat "$EFFECTS")" public
+}

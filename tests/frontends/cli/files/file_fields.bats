@@ -85,3 +85,14 @@ remove_much() {
     try 0 -C a revert old.md --deleted --to 1h --json
     json '.data.files[0].change == "restored"'
 }
+
+@test "the stored header of a save, which an archive keeps" {
+    put a/n.md '- lunch'
+    share ./
+    echo '- later' >>a/n.md
+    on a status
+    header=$(grep -rho '{"op":"save"[^}]*}' a/.git/strata/log | tail -1)
+    [[ $(jq -r '"\(.at | length): \(.v)"' <<<"$header") =~ ^1:\ 1\ 1\ 0\ [0-9a-f]{16}$ ]]
+    on a archive --older-than 0
+    grep -rqF "$header" a/.git/strata/snapshot*
+}

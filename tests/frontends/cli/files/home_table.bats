@@ -105,3 +105,52 @@ answer() { # answer FOLDER CHOICE: to the only pending item
     eval "strata -C $1 $(jq -er --arg id "$2" '.data.cases[0].answers[] | select(.name == $id).argv | @sh' <<<"$output")"
     has "$(strata -C "$1" pending)" 'nothing is pending'
 }
+
+@test "a project's folders for clients are no homes" {
+    local folder
+    for folder in .codex .gemini .cursor .agents; do
+        put "a/$folder/config.toml" one
+    done
+    create
+    join
+    strata -C a track .codex/ .gemini/ .cursor/ .agents/ --all
+    strata -C b track .codex/ .gemini/ .cursor/ .agents/ --all
+    echo two | tee -a a/.{codex,gemini,cursor,agents}/{config.toml,new.md}
+    syncs a b
+    diff -r -x .git a b
+    same "$(leak_commands a)" ""
+}
+
+@test "a folder that proves to be a home later sends no more, and the commands of status erase what has left" {
+    put a/AGENTS.md 'Be brief.'
+    put a/history.jsonl '"private-prompt"'
+    put a/config.toml 'approval_policy = "never"'
+    put b/config.toml 'approval_policy = "on-request"'
+    create
+    join
+    syncs a b
+    cmp {a,b}/history.jsonl
+
+    for folder in a b; do
+        put $folder/installation_id "id of $folder"
+        put $folder/shell_snapshots/one.sh 'export NOTE=private-note'
+    done
+    echo '"a later prompt"' >>a/history.jsonl
+    syncs a b
+    is_not_on_hub 'a later prompt'
+
+    local before
+    before=$(everything a/* b/*)
+    ln -s "$STRATA" fakes/strata
+    leak_commands b >advice
+    head -n -1 advice | sh -e
+    same "$(cat b/.git/strata-replaced-files/*-config.toml)" 'approval_policy = "on-request"'
+    same "$(leak_commands b)" "$(tail -1 advice)"
+    printf 'y\n%.0s' {1..9} | env -u STRATA_AGENT -u CLAUDECODE -u CLAUDE_CODE_ENTRYPOINT script -qec "$(tail -1 advice)" /dev/null
+    syncs b a b a
+    git -C hub gc -q --prune=now
+    is_not_on_hub private-
+    is_not_on_hub approval_policy
+    same "$(everything a/* b/*)" "$before"
+    same "$(leak_commands a)$(leak_commands b)" ""
+}

@@ -79,3 +79,4 @@ command_tests += {'claude-imports': files('claude_imports.bats')}
 command_tests += {'skill-links': files('skill_links.bats')}
 command_tests += {'share-public': files('share_public.bats')}
 command_tests += {'home-repository': files('home_repository.bats')}
+command_tests += {'switch-to-clients': files('switch_to_clients.bats')}

@@ -166,3 +166,14 @@ units() {
     warnings_are stops_at_logout
     DISPLAY=:0 warnings_are ""
 }
+
+@test "status warns if the service runs on an earlier state" {
+    begin
+    kill -STOP "$(service_pid)"
+    cp -a a copy
+    mv a gone
+    mv copy a
+    kinds=$(warnings)
+    kill -CONT "$(service_pid)"
+    same "$kinds" not_syncing
+}
