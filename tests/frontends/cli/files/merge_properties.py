@@ -322,7 +322,7 @@ class Workspace:
 
     def converge_and_compare(self) -> None:
         """A further replica receives the same saves in an order of its own, and none of the others' repairs."""
-        witness = Replica(Path(tempfile.mkdtemp(dir=self.top)), STRATA)
+        witness = Replica(Path(tempfile.mkdtemp(dir=self.top)))
         self.join(witness)
         for side in self.rng.sample(SIDES, len(SIDES)):
             witness.take(self.replicas[side].path)
