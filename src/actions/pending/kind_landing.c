@@ -1,4 +1,4 @@
-/* kind_landing.c - the cases of landing: a queue that is halted, and a task that an older program
+/* kind_landing.c - the cases of landing: a queue that is halted, and a task that a replica
  * finished without landing it. */
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/landing_output.h"

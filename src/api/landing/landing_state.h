@@ -10,7 +10,7 @@
  *   landing_queue.c        a lander takes the work, and ends the task or sends it back
  *   landing_presence.c     whether a lander runs      landing_cases.c    a halted queue
  *   landing_queue_order.c        lists in the index, so that no reader passes all tasks
- *   landing_skipped.c      tasks that an older program finished without landing them
+ *   landing_skipped.c      tasks that were finished without landing
  *   landing_bypass.c       the case of an agent that has moved the target
  *   landing_guarded.c      the case of work that touches guarded files, and a person's answer
  *   landing_pull_requests.c     the pull request of a task
