@@ -89,9 +89,6 @@ static int hold_own_text(struct st_tracked *t, struct st_str file)
 int st_tracked_screen(struct st_tracked *t, struct st_str file)
 {
     bool allows_pointer = t->e->is_whole;
-    if (st_entry_may_be_long_json(t->e) && st_bytes_long_line(file) != 0)
-        allows_pointer = st_entry_may_be_long_json(t->e);
-
     unsigned facts = st_bytes_facts(t->e->path, file, allows_pointer);
     int code = st_own_memory_facts(t->s, t->e->path, &facts);
     if (code != STRATA_OK)

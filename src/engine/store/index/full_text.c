@@ -14,8 +14,7 @@ static const char by_rank[] = "SELECT entity,attribute FROM fts WHERE fts MATCH 
 static const char by_row[] = "SELECT entity,attribute FROM fts WHERE fts MATCH ?1"
                              " AND length(value)>0 ORDER BY rowid DESC LIMIT ?2";
 
-/* FTS5 takes a run of Chinese or Japanese for one word, so such a text follows once more, split.
- * The text itself stays, because earlier releases search this table too. */
+/* FTS5 takes a run of Chinese or Japanese for one word, so such a text follows once more, split. */
 static void add_split_texts(struct st_index *x, const struct st_attribute *a)
 {
     if (x->value.n == 0) /* an empty row is how a search knows an unset attribute */

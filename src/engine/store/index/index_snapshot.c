@@ -286,7 +286,7 @@ enum st_code st_index_install(struct st_index *shared, struct st_index *from)
     sqlite3_backup *copy = sqlite3_backup_init(shared->sql.db, "main", from->sql.db, "main");
     bool done = copy != NULL && sqlite3_backup_step(copy, -1) == SQLITE_DONE;
     sqlite3_backup_finish(copy);
-    st_index_remove_old(shared); /* an earlier release may have run since the upgrade */
+    st_index_remove_old(shared); /* 0.11.0 may have made its index again */
     st_log_drop(shared->log, ST_LOCK_INDEX);
     return done ? ST_OK : told(shared, st_sql_fail(shared, "replace"));
 }

@@ -45,7 +45,7 @@ static uint64_t host_number(void)
     return st_checksum(host, strlen(host));
 }
 
-/* The number that a process of 0.7.0 would use here and now. */
+/* The number that a directory without a record would get here and now. */
 static uint64_t derived_number(const struct st_file *f, struct st_shared_settings settings)
 {
     settings.salt ^= host_number();

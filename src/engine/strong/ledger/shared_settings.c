@@ -78,10 +78,9 @@ enum st_code st_shared_settings_write(struct st_file *f, struct st_shared_settin
     struct st_pathname dir = st_path_in(f->state_dir, ST_CLUSTER_DIR);
     struct st_pathname path = st_path_in(f->state_dir, SETTINGS_FILE);
     ST_AUTO(st_buf_release) struct st_buf text = {.alloc = f->log.alloc};
-    /* Releases before 0.7.0 ignore the remote. They refuse a file that names another directory. */
     bool is_on_remote = settings.remote[0] != '\0';
-    settings.path = is_on_remote ? 0 : path_number(f);
-    settings.inode = is_on_remote ? 0 : inode_number(f);
+    settings.path = path_number(f);
+    settings.inode = inode_number(f);
     st_hex_numbers_add(&text, &settings, NUMBERS_SIZE);
     st_buf_add_text(&text, settings.remote);
     st_buf_add_char(&text, '\n');

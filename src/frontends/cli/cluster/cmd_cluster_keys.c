@@ -115,10 +115,10 @@ const struct cli_command cli_cluster_keys_commands[] = {
      "If all machines share one key, `cluster leave` cannot lock one out. After this command, each "
      "has only its own, and trusts only those of the machines on the list. That also locks out the "
      "machines that have left before. `cluster start` makes a cluster that needs no such step.\n\n"
-     "First update Strata on all machines. Then run this once, on any of them. The services "
+     "Run this once, on any machine. The services "
      "restart, so claims pause for some seconds. A machine that is off follows when it returns; if "
-     "it cannot, it needs a new invitation. Joining then needs Strata 0.5.0 or later.",
-     {{"strata cluster pin-keys", "once all machines are updated"}}, cmd_cluster_pin_keys, 0},
+     "it cannot, it needs a new invitation.",
+     {{"strata cluster pin-keys", "on any machine of the cluster"}}, cmd_cluster_pin_keys, 0},
     {0},
 };
 /* clang-format on */

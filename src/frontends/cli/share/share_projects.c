@@ -148,10 +148,8 @@ void share_warn_of_memory(struct share *sh, json_t *shared)
     json_auto_t *slugs = folders_below(SHARE_PROJECTS, shared),
                 *links = folders_below(ST_LINKED, shared);
     if (!share_has_links(sh) && json_object_size(slugs) > 0)
-        cli_warn(c, "machines with Strata 0.9.0, or without --clients, stop exchanging memory with "
-                    "this one. "
-                    "Upgrade each, and run `strata share --clients` there; its memory is then "
-                    "combined with yours");
+        cli_warn(c, "machines without --clients stop exchanging memory with this one. Run "
+                    "`strata share --clients` on each; its memory is then combined with yours");
 
     const char *home = cli_clients_root(c);
     if (sh->has_clients || home == NULL || strcmp(home, sh->root) != 0)

@@ -22,7 +22,7 @@ share_plainly() { # share_plainly MACHINE [OPTION...]
 
     at a try 0 share --clients --yes --json
     json '[.data.steps[].step] - ["git-records"] == ["links", "projects", "hook"]'
-    has "$stderr" "without --clients, stop exchanging memory"
+    has "$stderr" "without --clients stop exchanging memory"
     same "$(in_claude a blame CLAUDE.md --json)" "$written"
     same "$(cat a/.claude/projects/*-b-work-shop/memory/*)" '- from b'
 
