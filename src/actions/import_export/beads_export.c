@@ -2,6 +2,7 @@
 #include "actions/import_export/beads.h"
 #include "actions/import_export/export.h"
 #include "actions/output/escapes_and_times.h"
+#include "base/util/text_scan.h"
 #include "engine/markdown/plan_text.h"
 
 #include <stdlib.h>
@@ -129,8 +130,7 @@ static void put_texts(struct beads_export *x, json_t *o, const strata_task *t)
         put(x, o, "description", json_stringn(t->data, t->data_size));
     if (strlen(t->title) <= size)
         return;
-    while (((unsigned char)t->title[size] & 0xc0) == 0x80)
-        size--;
+    size = st_text_cut(st_str_of(t->title), size).n;
     put(x, o, "title", json_stringn(t->title, size));
     put(x, o, "description",
         json_sprintf("%s%s%s", t->title, t->data_size > 0 ? "\n\n" : "", t->data));

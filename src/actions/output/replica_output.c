@@ -2,6 +2,7 @@
 #include "actions/output/replica_output.h"
 
 #include "actions/output/escapes_and_times.h"
+#include "actions/output/json.h"
 #include "actions/output/tones.h"
 #include "api/internal/remote_ledger.h"
 #include "base/util/text_scan.h"
@@ -31,11 +32,6 @@ static json_t *text_json(const char *text)
 static json_t *text_if_set(const char *text)
 {
     return text[0] != '\0' ? text_json(text) : NULL;
-}
-
-static uint64_t count_in(const json_t *object, const char *key)
-{
-    return (uint64_t)json_integer_value(json_object_get(object, key));
 }
 
 /* --- changes ---------------------------------------------------------------------------------- */
@@ -81,7 +77,7 @@ static struct say_words say_changes(uint64_t count, bool is_partial)
 
 struct say_words out_changes_count(const json_t *changes)
 {
-    return say_changes(count_in(changes, "count"),
+    return say_changes(out_json_get_u64(changes, "count"),
                        json_is_true(json_object_get(changes, "partial")));
 }
 
@@ -116,8 +112,8 @@ static void put_list(FILE *f, const char *before, const char *label, const json_
         (void)fputs(i > 0 ? ", " : "", f);
         put_entry(f, json_array_get(named, i));
     }
-    if (count_in(list, "count") > shown)
-        say_put(f, " and %" PRIu64 " more", count_in(list, "count") - shown);
+    if (out_json_get_u64(list, "count") > shown)
+        say_put(f, " and %" PRIu64 " more", out_json_get_u64(list, "count") - shown);
     (void)fputc('\n', f);
 }
 
@@ -130,8 +126,9 @@ void out_changes_put(FILE *f, const char *before, const json_t *changes)
     static const char *const counted[][2] = {
         {"messages", "messages"}, {"facts", "facts"}, {"archived", "archived records"}};
     for (size_t i = 0; i < sizeof counted / sizeof *counted; i++)
-        if (count_in(changes, counted[i][0]) > 0)
-            say_line(f, "%s%s: %" PRIu64, before, counted[i][1], count_in(changes, counted[i][0]));
+        if (out_json_get_u64(changes, counted[i][0]) > 0)
+            say_line(f, "%s%s: %" PRIu64, before, counted[i][1],
+                     out_json_get_u64(changes, counted[i][0]));
 }
 
 void out_unwritten_put(FILE *f, const char *before, const json_t *changes)

@@ -8,6 +8,7 @@
  * it is shown. Unsettled values from an earlier merge at the same place stay beside them.
  */
 #include "api/facts/facts.h"
+#include "base/util/text_scan.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,9 +24,7 @@ static void place_name(const char *place, char out[ST_NAME_SIZE_MAX + 1])
     size_t n = strlen(place), kept = n, room = ST_NAME_SIZE_MAX + 1 - sizeof mark;
     char sum[16] = "";
     if (n > room) {
-        kept = room - 9;
-        while (kept > 0 && ((unsigned char)place[kept] & 0xc0) == 0x80)
-            kept--;
+        kept = st_text_cut((struct st_str){place, n}, room - 9).n;
         (void)snprintf(sum, sizeof sum, "~%08x", (unsigned)st_checksum(place, n));
     }
     (void)snprintf(out, ST_NAME_SIZE_MAX + 1, "%.*s%s%s", (int)kept, place, sum, mark);

@@ -29,11 +29,8 @@
 
 static void make_title(struct st_undoing *u, const char *title)
 {
-    size_t size = strcspn(title, "\r\n");
-    if (size > TITLE_TAKEN_MAX)
-        size = TITLE_TAKEN_MAX;
-    while (size > 0 && (title[size] & 0xc0) == 0x80)
-        size--;
+    struct st_str first_line = {title, strcspn(title, "\r\n")};
+    size_t size = st_text_cut(first_line, TITLE_TAKEN_MAX).n;
     snprintf(u->title, sizeof u->title, "Undo task %s: %.*s", u->entity + 1, (int)size, title);
 }
 

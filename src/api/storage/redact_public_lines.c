@@ -11,14 +11,6 @@
 
 #include <strings.h>
 
-static bool is_one_of(struct st_str word, const char *const *words)
-{
-    for (; *words != NULL; words++)
-        if (strlen(*words) == word.n && strncasecmp(word.p, *words, word.n) == 0)
-            return true;
-    return false;
-}
-
 static bool ends_with(struct st_str text, const char *end)
 {
     size_t size = strlen(end);
@@ -38,7 +30,7 @@ static bool is_public_setting(struct st_str name, struct st_str value)
     /* clang-format on */
     static const char *const values[] = {"", "{", "[", "|", "true", "false", "null", NULL};
     bool has_login = memchr(value.p, '@', value.n) != NULL && st_text_find(value, "://") != NULL;
-    return is_one_of(value, values) || (is_one_of(name, names) && !has_login);
+    return st_text_is_one_of(value, values) || (st_text_is_one_of(name, names) && !has_login);
 }
 
 static bool is_name(struct st_str word)

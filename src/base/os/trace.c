@@ -7,6 +7,7 @@
 #include "base/os/trace.h"
 
 #include "base/os/file_io.h"
+#include "base/util/text_scan.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -25,23 +26,15 @@ enum trace_target { NOT_READ_YET, NOWHERE, TO_STDERR, TO_FILE };
 
 static _Atomic enum trace_target target;
 
-static bool is_one_of(const char *setting, const char *const *words)
-{
-    for (; *words != NULL; words++)
-        if (strcasecmp(setting, *words) == 0)
-            return true;
-    return false;
-}
-
 /* A person who writes "true" does not want a file of that name. */
 static enum trace_target target_of(const char *setting)
 {
     static const char *const off[] = {"", "0", "false", "no", "off", NULL};
     static const char *const on[] = {"1", "2", "true", "yes", "on", NULL};
 
-    if (setting == NULL || is_one_of(setting, off))
+    if (setting == NULL || st_text_is_one_of(st_str_of(setting), off))
         return NOWHERE;
-    return is_one_of(setting, on) ? TO_STDERR : TO_FILE;
+    return st_text_is_one_of(st_str_of(setting), on) ? TO_STDERR : TO_FILE;
 }
 
 bool st_trace_is_on(void)

@@ -92,16 +92,10 @@ static size_t run_length(const struct st_str *lines, size_t count)
     return n;
 }
 
-static struct st_str join_lines(const struct st_str *lines, size_t count)
-{
-    return (struct st_str){lines[0].p,
-                           (size_t)(lines[count - 1].p + lines[count - 1].n - lines[0].p)};
-}
-
 static enum st_code add_run(struct finding *f, const struct st_str *lines, size_t count,
                             struct st_line_place *place, bool first)
 {
-    struct st_op op = {.value = join_lines(lines, count)};
+    struct st_op op = {.value = st_text_through(lines[0], lines[count - 1])};
     if (op.value.n > ST_EDIT_SIZE_MAX)
         return ST_LIMIT;
     st_buf_reset(&f->place);
@@ -146,7 +140,7 @@ static bool repeats_run(const struct st_document *d, const struct st_str *lines,
     const struct st_run *at = st_document_run(d, place.line.run);
     uint32_t parent = at != NULL ? at->first_twin : ST_NO_RUN;
     for (size_t i = 0, n; i < count && (n = run_length(lines + i, count - i)) < count; i += n) {
-        struct st_str text = join_lines(lines + i, n);
+        struct st_str text = st_text_through(lines[i], lines[i + n - 1]);
         for (size_t k = 0; k < d->run_count; k++)
             if (d->runs[k].parent == parent && st_str_equal(d->runs[k].text, text))
                 return true;

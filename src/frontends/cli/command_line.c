@@ -152,10 +152,7 @@ static bool is_sandbox_of_client(const struct cli *c, const char *arg)
         return false;
 
     struct st_str name = {arg, strcspn(arg, "=")};
-    for (struct st_str rest = st_str_of(client->sandbox_options); rest.n > 0;)
-        if (st_str_equal(st_take_until(&rest, ' '), name))
-            return true;
-    return false;
+    return st_text_lists(st_str_of(client->sandbox_options), ' ', name);
 }
 
 /* For an option that the command lacks. If the client lacks it too, each attempt would fail. */

@@ -77,10 +77,8 @@ static const char *title_of(struct land_request *r)
     out_need_memory(!subject.failed);
 
     char *title = land_format(&l->git, "%s", subject.n > 0 ? subject.p : r->task->title);
-    size_t size = strcspn(title, "\r\n");
-    while (size > TITLE_SIZE_MAX || (title[size] & 0xc0) == 0x80)
-        size--;
-    title[size] = '\0';
+    struct st_str first_line = {title, strcspn(title, "\r\n")};
+    title[st_text_cut(first_line, TITLE_SIZE_MAX).n] = '\0';
 
     for (char *at = title; *at != '\0'; at++)
         if ((unsigned char)*at < ' ' || *at == '\x7f')

@@ -9,11 +9,6 @@
 #include <errno.h>
 #include <inttypes.h>
 
-static void add_word(struct st_buf *words, const char *word)
-{
-    st_buf_add(words, word, strlen(word) + 1);
-}
-
 static void add_removals(const struct confinement *c, const struct confined_view *view,
                          struct st_buf *words)
 {
@@ -48,13 +43,13 @@ static void add_own_wrapper(const struct confinement *c, const struct confined_v
     add_path_variable(view, "STRATA_WRITABLE", VIEW_WRITES, words);
     add_path_variable(view, "STRATA_READABLE", VIEW_READS, words);
     add_path_variable(view, "STRATA_HIDDEN", VIEW_HIDES, words);
-    add_word(words, "");
+    st_buf_add_item(words, ST_STR(""));
 
-    add_word(words, "/bin/sh");
-    add_word(words, "-c");
+    st_buf_add_item(words, ST_STR("/bin/sh"));
+    st_buf_add_item(words, ST_STR("-c"));
     st_buf_printf(words, "exec %s \"$@\"", c->rules->confine);
     st_buf_add_char(words, '\0');
-    add_word(words, "sh");
+    st_buf_add_item(words, ST_STR("sh"));
 }
 
 static void add_bubblewrap(const struct confined_view *view, struct st_buf *words)
@@ -65,18 +60,18 @@ static void add_bubblewrap(const struct confined_view *view, struct st_buf *word
     static const char *const options[] = {
         [VIEW_READS] = "--ro-bind-try", [VIEW_WRITES] = "--bind-try", [VIEW_HIDES] = "--tmpfs"};
 
-    add_word(words, "");
+    st_buf_add_item(words, ST_STR(""));
     for (struct st_str rest = st_str_of(start); rest.n > 0;)
         st_buf_add_item(words, st_take_until(&rest, ' '));
 
     for (size_t i = 0; i < view->count; i++) {
         const struct view_place *place = &view->places[i];
-        add_word(words, options[place->access]);
-        add_word(words, place->path);
+        st_buf_add_item(words, st_str_of(options[place->access]));
+        st_buf_add_item(words, st_str_of(place->path));
         if (place->access != VIEW_HIDES)
-            add_word(words, place->path);
+            st_buf_add_item(words, st_str_of(place->path));
     }
-    add_word(words, "--");
+    st_buf_add_item(words, ST_STR("--"));
 }
 
 static bool add_wrapper(const struct confinement *c, struct st_buf *words)
@@ -105,8 +100,8 @@ bool tree_confine(const struct confinement *c)
 
     ST_AUTO(st_buf_release) struct st_buf words = st_buf_new();
     if (!c->rules->confines) {
-        add_word(&words, "");
-        add_word(&words, "env");
+        st_buf_add_item(&words, ST_STR(""));
+        st_buf_add_item(&words, ST_STR("env"));
     } else if (!add_wrapper(c, &words)) {
         return false;
     }

@@ -1,6 +1,7 @@
 /* search_terms.c - picks the terms that matter from the words of a search. See text_words.h. */
 #include "engine/store/index/text_words.h"
 
+#include "base/util/text_scan.h"
 #include "engine/store/index/index_internal.h"
 
 #include <string.h>
@@ -23,15 +24,6 @@ struct picking {
     struct st_buf tokens, stem;
     bool failed; /* out of memory */
 };
-
-static bool is_filler(struct st_str token)
-{
-    struct st_str rest = ST_STR(filler_tokens);
-    while (rest.n > 0)
-        if (st_str_equal(st_take_until(&rest, ' '), token))
-            return true;
-    return false;
-}
 
 /* `tokens` has no spaces around it. A term that is there already is left out. */
 static void add_term(struct picking *p, struct st_str tokens, bool prefix, unsigned shares)
@@ -59,13 +51,13 @@ static void add_term(struct picking *p, struct st_str tokens, bool prefix, unsig
 
 static void pick_word(struct picking *p, struct st_str tokens)
 {
-    if (p->with_fillers || !is_filler(tokens))
+    if (p->with_fillers || !st_text_lists(ST_STR(filler_tokens), ' ', tokens))
         add_term(p, tokens, true, 2);
 }
 
 static void pick_spaced_token(struct picking *p, struct st_str token)
 {
-    if (!p->with_fillers && is_filler(token))
+    if (!p->with_fillers && st_text_lists(ST_STR(filler_tokens), ' ', token))
         return;
 
     p->failed |= !st_token_stem(p->terms->tokenizer, token, &p->stem);

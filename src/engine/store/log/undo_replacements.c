@@ -1,6 +1,7 @@
 /* undo_replacements.c - see undo_replacements.h. */
 #include "engine/store/log/undo_replacements.h"
 
+#include "base/util/text_scan.h"
 #include "engine/store/log/log.h"
 
 /* The new text may have been in a line before. So we try the subsets of its first places: at most
@@ -51,17 +52,12 @@ static bool ends_word(struct st_str s, size_t size)
     return size == s.n || (size < s.n && !in_word(s.p[size]));
 }
 
-static bool starts(struct st_str s, struct st_str front)
-{
-    return s.n >= front.n && memcmp(s.p, front.p, front.n) == 0;
-}
-
 /* Whether the texts differ only where they have what they begin with, in these sizes. */
 static bool explains(struct st_str was, struct st_str is, size_t was_size, size_t is_size)
 {
     struct st_str from = {was.p, was_size}, to = {is.p, is_size};
     while (was.n > 0 && is.n > 0) {
-        bool replaced = starts(was, from) && starts(is, to);
+        bool replaced = st_text_has_prefix(was, from) && st_text_has_prefix(is, to);
         if (!replaced && was.p[0] != is.p[0])
             return false;
         st_take_front(&was, replaced ? from.n : 1);
@@ -100,7 +96,8 @@ static size_t undo_places(const struct st_replacement *list, size_t count, struc
     st_buf_truncate(out, 0);
     while (line.n > 0) {
         const struct st_replacement *r = list;
-        while (r < list + count && (line.p[0] != r->is[0] || !starts(line, st_str_of(r->is))))
+        while (r < list + count &&
+               (line.p[0] != r->is[0] || !st_text_has_prefix(line, st_str_of(r->is))))
             r++;
         bool found = r < list + count,
              undo = found && (kept >> (places < 63 ? places : 63) & 1) == 0;

@@ -6,6 +6,7 @@
 
 #include "actions/agents/tool_keys.h"
 #include "base/os/env.h"
+#include "base/util/text_scan.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -111,15 +112,6 @@ static const char *answer_text(struct cli *c, const json_t *answer)
     return text;
 }
 
-/* Cuts between two characters. */
-static struct st_str kept_part(const char *text)
-{
-    size_t size = strnlen(text, ANSWER_KEPT_MAX);
-    while (size > 0 && (text[size] & 0xC0) == 0x80)
-        size--;
-    return (struct st_str){text, size};
-}
-
 /* --- ending operations ------------------------------------------------------------------------ */
 
 /* False: the call was certainly not open. */
@@ -128,7 +120,7 @@ static bool end_call(struct hook *h, const char *note, const char *outcome, cons
     struct remote_request step = session_step(h, "hook end");
     step_text(&step, "note", note);
     step_text(&step, "outcome", outcome);
-    step_bytes(&step, "answer", kept_part(answer));
+    step_bytes(&step, "answer", st_text_cut(st_str_of(answer), ANSWER_KEPT_MAX));
     (void)hook_run_step(h, &step);
     return !json_is_false(json_object_get(step_result(), "was_open"));
 }
