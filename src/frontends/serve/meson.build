@@ -106,7 +106,7 @@ if has_peers
 endif
 if gnutls.found()
   subdir('agents')
-  serve_sources += agents_sources
+  serve_sources += agents_sources + files('peers/credential.c')
   serve_dependencies += declare_dependency(dependencies: [gnutls, dependency('threads')], compile_args: '-DHAVE_AGENTS')
 endif
 

@@ -10,46 +10,11 @@
  */
 #include "frontends/serve/cluster/certificates.h"
 
-#include "base/os/service_calls.h"
-
 #include <gnutls/abstract.h>
 #include <stdlib.h>
 
 #define PEM_SIZE   4096
 #define NEVER_ENDS ((time_t)-1)
-
-struct credential {
-    gnutls_x509_privkey_t key;
-    gnutls_x509_crt_t certificate;
-};
-
-static bool credential_init(struct credential *c)
-{
-    return gnutls_x509_privkey_init(&c->key) == 0 && gnutls_x509_crt_init(&c->certificate) == 0;
-}
-
-static void credential_release(struct credential *c)
-{
-    gnutls_x509_privkey_deinit(c->key);
-    gnutls_x509_crt_deinit(c->certificate);
-}
-
-static gnutls_datum_t datum_of(const char *text)
-{
-    return (gnutls_datum_t){(unsigned char *)text, (unsigned)strlen(text)};
-}
-
-static bool import_key(gnutls_x509_privkey_t key, const char *pem)
-{
-    gnutls_datum_t datum = datum_of(pem);
-    return gnutls_x509_privkey_import(key, &datum, GNUTLS_X509_FMT_PEM) == 0;
-}
-
-static bool import_certificate(gnutls_x509_crt_t certificate, const char *pem)
-{
-    gnutls_datum_t datum = datum_of(pem);
-    return gnutls_x509_crt_import(certificate, &datum, GNUTLS_X509_FMT_PEM) == 0;
-}
 
 static bool export_certificate(gnutls_x509_crt_t certificate, char pem[PEM_SIZE])
 {
@@ -128,7 +93,7 @@ json_t *certificates_make_key(void)
 json_t *certificates_read_identity(const char *pem)
 {
     ST_AUTO(credential_release) struct credential theirs = {0};
-    if (!credential_init(&theirs) || !import_certificate(theirs.certificate, pem))
+    if (!credential_init(&theirs) || !credential_import_certificate(theirs.certificate, pem))
         return NULL;
     return identity_of(theirs.certificate);
 }
@@ -139,7 +104,7 @@ static bool load_key(const struct machine *m, bool may_make, gnutls_x509_privkey
 {
     char pem[PEM_SIZE];
     (void)st_file_head(machine_file(m, "machine.key").text, pem, sizeof pem);
-    bool has_key = import_key(key, pem) || (may_make && make_key(key, pem));
+    bool has_key = credential_import_key(key, pem) || (may_make && make_key(key, pem));
     return has_key && certificates_store(m, "machine.key", st_str_of(pem));
 }
 
@@ -150,20 +115,10 @@ static bool load_shared_authority(struct cluster_service *v, struct credential *
     (void)st_file_head(machine_file(m, "ca.key").text, key, sizeof key);
     (void)st_file_head(machine_file(m, "ca.crt").text, certificate, sizeof certificate);
     v->shared_authority = json_pack("{s:s,s:s}", "ca.key", key, "ca.crt", certificate);
-    return v->shared_authority != NULL && credential_init(ca) && import_key(ca->key, key) &&
-           import_certificate(ca->certificate, certificate) &&
+    return v->shared_authority != NULL && credential_init(ca) &&
+           credential_import_key(ca->key, key) &&
+           credential_import_certificate(ca->certificate, certificate) &&
            certificates_store(m, "ca.key", st_str_of(key));
-}
-
-static bool add_host(gnutls_x509_crt_t crt, const char *host)
-{
-    unsigned char ip[16];
-    unsigned size = (unsigned)st_address_bytes(host, ip);
-    if (size > 0)
-        return gnutls_x509_crt_set_subject_alt_name(crt, GNUTLS_SAN_IPADDRESS, ip, size,
-                                                    GNUTLS_FSAN_APPEND) == 0;
-    return gnutls_x509_crt_set_subject_alt_name(crt, GNUTLS_SAN_DNSNAME, host,
-                                                (unsigned)strlen(host), GNUTLS_FSAN_APPEND) == 0;
 }
 
 /* Until a majority has entered a new address, etcd asks for the old one: see member_detour.c. */
@@ -171,10 +126,10 @@ static bool add_hosts(gnutls_x509_crt_t crt, const struct cluster_service *v)
 {
     const json_t *entry = roster_entry(v->roster, v->machine.name);
     const char *const former[] = {out_json_get(entry, "address"), out_json_get(entry, "member_at")};
-    bool added = add_host(crt, v->address.text);
+    bool added = credential_add_host(crt, v->address.text);
     for (size_t i = 0; added && i < sizeof former / sizeof former[0]; i++) {
         if (former[i][0] != '\0' && strcmp(former[i], v->address.text) != 0)
-            added = add_host(crt, former[i]);
+            added = credential_add_host(crt, former[i]);
     }
     return added;
 }

@@ -46,20 +46,6 @@ bool peer_trust_add_pins(struct peer_trust *trust, struct st_buf *out)
     return complete;
 }
 
-struct peer_pin peer_pin_of(gnutls_x509_crt_t certificate)
-{
-    struct peer_pin pin = {""};
-    unsigned char hash[32];
-    size_t size = sizeof hash;
-    gnutls_datum_t text;
-    if (gnutls_x509_crt_get_key_id(certificate, GNUTLS_KEYID_USE_SHA256, hash, &size) != 0 ||
-        gnutls_base64_encode2(&(gnutls_datum_t){hash, sizeof hash}, &text) != 0)
-        return pin;
-    (void)snprintf(pin.text, sizeof pin.text, "%.*s", (int)text.size, (const char *)text.data);
-    gnutls_free(text.data);
-    return pin;
-}
-
 static bool verified(gnutls_session_t session)
 {
     unsigned faults = 1;

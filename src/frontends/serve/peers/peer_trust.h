@@ -5,13 +5,8 @@
 #ifndef SERVE_PEER_TRUST_H
 #define SERVE_PEER_TRUST_H
 
+#include "frontends/serve/peers/credential.h"
 #include "frontends/serve/peers/peers.h"
-
-#include <gnutls/x509.h>
-
-struct peer_pin {
-    char text[45]; /* "": none */
-};
 
 struct peer_identity {
     char name[PEER_NAME_SIZE];
@@ -24,7 +19,6 @@ void peer_trust_set(struct peer_trust *trust, const struct peer_identity *machin
 /* Adds all pins, as CURLOPT_PINNEDPUBLICKEY takes them. Returns whether each machine has one. */
 bool peer_trust_add_pins(struct peer_trust *trust, struct st_buf *out);
 
-struct peer_pin peer_pin_of(gnutls_x509_crt_t certificate);
 /* What the other end of a handshake has proved. It has a name only if the shared authority signed
  * its certificate; the session's credentials must then trust that authority alone. */
 struct peer_identity peer_proof_of(const struct peer_keys *keys, gnutls_session_t session);
