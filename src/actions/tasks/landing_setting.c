@@ -211,7 +211,7 @@ static uint64_t number_or_removal(const struct action_call *call, const struct p
     return action_given(call, param) && number == 0 ? STRATA_RULE_REMOVE : number;
 }
 
-static bool names_something(const char *text)
+bool landing_names_something(const char *text)
 {
     return text != NULL && text[0] != '\0' && strcmp(text, "none") != 0;
 }
@@ -287,7 +287,7 @@ static int find_folder(struct action_call *call, const char **folder)
 {
     const char *here = call->caller.dir;
     char top[STRATA_PATH_SIZE];
-    if (!names_something(*folder) || here == NULL || !strata_work_tree(here, top))
+    if (!landing_names_something(*folder) || here == NULL || !strata_work_tree(here, top))
         return STRATA_OK;
 
     const char *typed = *folder;
@@ -309,8 +309,9 @@ static void offer_folder(struct action_call *call, const strata_landing_change *
 {
     const char *here = call->caller.dir;
     char top[STRATA_PATH_SIZE];
-    bool gives_command = names_something(change->check) || names_something(change->setup);
-    bool starts_commands = gives_command || names_something(change->target);
+    bool gives_command =
+        landing_names_something(change->check) || landing_names_something(change->setup);
+    bool starts_commands = gives_command || landing_names_something(change->target);
     if (!starts_commands || change->folder != NULL || here == NULL || !strata_work_tree(here, top))
         return;
 
@@ -448,14 +449,15 @@ static int note_setup(void *arg, const char *channel, const char *task,
     bool is_above = task[0] == '\0' && channel[0] == '\0';
     bool is_below = search->channel[0] == '\0' && settings->setup[0] == '\0';
     search->is_same |= is_own && strcmp(settings->setup, search->setup) == 0;
-    search->is_skipped |= (is_own || is_above || is_below) && names_something(settings->setup_when);
+    search->is_skipped |=
+        (is_own || is_above || is_below) && landing_names_something(settings->setup_when);
     return 0;
 }
 
 /* Call it before the change. If the rules cannot be read, their listing says so. */
 static bool keeps_setup_when(struct action_call *call, const strata_landing_change *change)
 {
-    if (!names_something(change->setup) || change->setup_when != NULL)
+    if (!landing_names_something(change->setup) || change->setup_when != NULL)
         return false;
 
     strata_landing_settings now = {.size = sizeof now};
@@ -471,12 +473,13 @@ static bool keeps_setup_when(struct action_call *call, const strata_landing_chan
 
 static void name_gaps(struct action_call *call, const strata_landing_change *change)
 {
-    bool guards = names_something(change->guard) || names_something(change->guard_existing);
+    bool guards =
+        landing_names_something(change->guard) || landing_names_something(change->guard_existing);
     if (guards && lacks_target(call, change))
         action_warn(call, "nothing is guarded yet, because no work lands. Set a target branch: "
                           "strata rules --land BRANCH");
 
-    if ((guards || names_something(change->confine)) && inherits(call))
+    if ((guards || landing_names_something(change->confine)) && inherits(call))
         action_warn(call,
                     "an agent can add a task outside this %s, where this rule's sandbox and guards "
                     "do not apply. To cover all tasks, set it for the workspace",
@@ -498,7 +501,7 @@ static int check_repository(struct action_call *call, const char *target)
 {
     const char *here = call->caller.dir != NULL ? call->caller.dir : ".";
     char top[STRATA_PATH_SIZE];
-    if (!names_something(target) || !strata_work_tree(here, top))
+    if (!landing_names_something(target) || !strata_work_tree(here, top))
         return STRATA_OK;
     if (is_in_repository(top) || is_in_repository(strata_state_dir(call->s)))
         return STRATA_OK;
@@ -518,7 +521,7 @@ static void name_missing_target(struct action_call *call, const char *name)
     char top[STRATA_PATH_SIZE];
     struct st_git_tree tree;
     bool is_in_git = here != NULL && strata_work_tree(here, top) && st_git_tree_open(top, &tree);
-    if (!names_something(name) || !is_in_git)
+    if (!landing_names_something(name) || !is_in_git)
         return;
 
     st_git_tree_read_head(&tree);

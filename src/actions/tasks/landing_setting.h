@@ -10,6 +10,7 @@ extern const struct param param_target, param_check, param_check_timeout, param_
     param_confine_write, param_confine_env, param_guard, param_guard_existing, param_ruled_task,
     param_reuse_trees, param_no_reuse_trees, param_hold_added, param_no_hold_added;
 
+bool landing_names_something(const char *text); /* not NULL, "" or "none" */
 bool landing_is_changed(const struct action_call *call);
 /* The caller has made sure that a person asks. Returns a code. */
 int landing_change(struct action_call *call);

@@ -1,6 +1,7 @@
 /* pull_request_setting.c - see pull_request_setting.h. */
 #include "actions/tasks/pull_request_setting.h"
 
+#include "actions/tasks/landing_setting.h"
 #include "api/commits/git_run_branch.h"
 #include "api/internal/front_rules.h"
 
@@ -143,11 +144,6 @@ static int check_route(struct action_call *call, const struct route *route)
     return STRATA_OK;
 }
 
-static bool names_something(const char *text)
-{
-    return text != NULL && text[0] != '\0' && strcmp(text, "none") != 0;
-}
-
 int request_rules_complete(struct action_call *call, strata_landing_change *change)
 {
     bool allows = action_given(call, &param_auto_merge);
@@ -163,8 +159,9 @@ int request_rules_complete(struct action_call *call, strata_landing_change *chan
     if (forbids)
         change->auto_merge = inherits ? "none" : "";
 
-    bool changes_route = names_something(change->target) || names_something(change->from) ||
-                         names_something(change->via);
+    bool changes_route = landing_names_something(change->target) ||
+                         landing_names_something(change->from) ||
+                         landing_names_something(change->via);
     if (!changes_route)
         return STRATA_OK;
 
@@ -187,7 +184,8 @@ int request_rules_check_file(struct action_call *call, const strata_landing_chan
 void request_rules_make_branch(struct action_call *call, const strata_landing_change *change)
 {
     struct route route;
-    bool names_branch = names_something(change->target) || names_something(change->from);
+    bool names_branch =
+        landing_names_something(change->target) || landing_names_something(change->from);
     if (!names_branch || find_route(call, change, &route) != STRATA_OK || route.from[0] == '\0')
         return;
 

@@ -6,14 +6,14 @@
 /* A longer line is no pattern that anyone wrote, and may not fit a record. Bytes. */
 #define LINE_SIZE_MAX 4096
 
-static void add_folder(struct st_str folder, struct st_buf *out)
+void st_ignore_pattern_add(struct st_str path, struct st_buf *out)
 {
     static const char special[] = "*?[\\";
     st_buf_add_char(out, '/');
-    for (size_t i = 0; i < folder.n; i++) {
-        if (memchr(special, folder.p[i], sizeof special - 1) != NULL)
+    for (size_t i = 0; i < path.n; i++) {
+        if (memchr(special, path.p[i], sizeof special - 1) != NULL)
             st_buf_add_char(out, '\\');
-        st_buf_add_char(out, folder.p[i]);
+        st_buf_add_char(out, path.p[i]);
     }
 }
 
@@ -48,7 +48,7 @@ void st_ignore_lines_add(struct st_str folder, struct st_str file, struct st_buf
             /* A slash before the last character ties a pattern to its folder. */
             bool is_anchored = memchr(pattern.p, '/', pattern.n - 1) != NULL;
             (void)st_take_text(&pattern, "/");
-            add_folder(folder, out);
+            st_ignore_pattern_add(folder, out);
             st_buf_add_text(out, is_anchored ? "" : "**/");
         }
         st_buf_add_str(out, pattern);
@@ -62,7 +62,7 @@ void st_ignore_lines_spare(struct st_str folder, struct st_buf *out)
         if (folder.p[i] != '/')
             continue;
         st_buf_add_char(out, '!');
-        add_folder((struct st_str){folder.p, i + 1}, out);
+        st_ignore_pattern_add((struct st_str){folder.p, i + 1}, out);
         st_buf_add_char(out, '\n');
     }
 }

@@ -56,7 +56,7 @@ static struct land_step_event refused(struct land_job *job, int code)
 
 static bool has_record(const strata_landing *task)
 {
-    return strcmp(task->result_of, task->commit) == 0 && land_is_hash(task->result);
+    return strcmp(task->result_of, task->commit) == 0 && st_object_id_valid(task->result);
 }
 
 /* Whether another machine has yet to push the commit. One with a result may have landed, and lost its pin. */
@@ -64,7 +64,7 @@ static bool awaits_pin(struct land_job *job)
 {
     struct land_git *g = job->git;
     const strata_landing *task = job->task;
-    bool needs_pin = task->rule.lands && land_is_hash(task->commit) && !has_record(task);
+    bool needs_pin = task->rule.lands && st_object_id_valid(task->commit) && !has_record(task);
     if (!needs_pin || st_task_sender(job->lander->host->s, task->id) != ST_SENDER_PRESENT)
         return false;
 
@@ -124,7 +124,7 @@ static bool begin_with_commit(struct land_job *job)
     bool has_commit = task->commit[0] != '\0';
     if (has_commit && g->common == NULL)
         return land_trouble(g, "%s is not in a Git repository", g->root);
-    if (has_commit && !land_is_hash(task->commit))
+    if (has_commit && !st_object_id_valid(task->commit))
         return land_trouble(g, "task %s names no valid commit", task->id);
 
     st_lander_step(job->lander->host->s, task->id, "merging");
@@ -241,7 +241,7 @@ static struct land_step_event find_work(struct land_job *job)
         has_record(task) && st_git_is_ancestor(land_root(g), task->result, job->merge.base);
     if (has_landed) {
         job->landed = task->result;
-        from = land_is_hash(task->base) ? task->base : NULL;
+        from = st_object_id_valid(task->base) ? task->base : NULL;
     }
     if (has_landed || land_merge_find(g, &job->merge))
         return event_of_merge(land_confirm_beneath_tasks(g, &job->merge, from, job->landed));

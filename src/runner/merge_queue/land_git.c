@@ -188,11 +188,6 @@ bool land_ask_remote(struct land_git *g, const char *const *args)
     return st_git_do_call(land_root(g), (struct st_git_call){.args = args, .network = true});
 }
 
-bool land_is_hash(const char *text)
-{
-    return st_object_id_valid(text);
-}
-
 struct land_hash land_git_hash(const struct land_git *g, size_t index)
 {
     struct st_str rest = st_buf_str(&g->out);

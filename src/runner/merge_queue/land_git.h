@@ -65,8 +65,6 @@ bool land_check_out(struct land_git *g, const char *tree, const char *commit);
 /* Runs a Git command that needs the network. */
 bool land_ask_remote(struct land_git *g, const char *const *args);
 
-/* Whether the text is a whole hash. Only such a text from a record is given to Git. */
-bool land_is_hash(const char *text);
 /* Line `index` of the last output. */
 struct land_hash land_git_hash(const struct land_git *g, size_t index);
 /* Git's own directory for a work tree. NULL: `dir` is not the top of one. */

@@ -332,7 +332,7 @@ struct land_range land_range_of_present(struct land_git *g, const strata_landing
                                         const struct st_bases *bases, const char *landed)
 {
     /* A lander was killed after the move. This is the change that it has judged. */
-    if (strcmp(landed, task->result) == 0 && land_is_hash(task->base))
+    if (strcmp(landed, task->result) == 0 && st_object_id_valid(task->base))
         return (struct land_range){task->base, landed};
 
     const char *fork = bases->fork;
@@ -341,7 +341,7 @@ struct land_range land_range_of_present(struct land_git *g, const strata_landing
         return (struct land_range){NULL, landed};
 
     struct land_range own = {0};
-    if (land_is_hash(fork) && !was_made_on_target)
+    if (st_object_id_valid(fork) && !was_made_on_target)
         own = range_between(g, fork, task->commit);
     return own.from != NULL ? own : range_between(g, land_format(g, "%s^", landed), landed);
 }

@@ -7,7 +7,7 @@
 
 static bool lists(const char *commits, const char *commit)
 {
-    return land_is_hash(commit) && strstr(commits, commit) != NULL;
+    return st_object_id_valid(commit) && strstr(commits, commit) != NULL;
 }
 
 struct value_search {
@@ -50,7 +50,7 @@ struct later_search {
 static void add_span(struct later_search *search, const char *from, const char *to)
 {
     struct land_git *g = search->git;
-    if (!land_is_hash(from) || !lists(search->later, to))
+    if (!st_object_id_valid(from) || !lists(search->later, to))
         return;
 
     if (st_git_do(land_root(g), "rev-list", "--no-merges", to, "--not", from, search->work, "--"))
@@ -164,7 +164,8 @@ const char *land_find_carrier(struct land_git *g, const struct land_merge *m)
         const char *result = step.move.to;
         const char *commit = step.commit;
 
-        bool has_carried = land_is_hash(base) && land_is_hash(commit) && lists(later, result) &&
+        bool has_carried = st_object_id_valid(base) && st_object_id_valid(commit) &&
+                           lists(later, result) &&
                            st_git_is_ancestor(land_root(g), m->commit, commit) &&
                            st_git_has_commit(land_root(g), base);
         struct land_merge probe = *m;

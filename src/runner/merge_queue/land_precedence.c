@@ -39,7 +39,7 @@ static json_t *read_files(struct land_git *g, const strata_landing *task)
 {
     json_t *files = json_object();
     struct land_target target;
-    bool has_work = task->rule.known && task->rule.lands && land_is_hash(task->commit);
+    bool has_work = task->rule.known && task->rule.lands && st_object_id_valid(task->commit);
     if (!has_work || !land_target_read(g, task->rule.target, &target) ||
         !land_target_fetch(g, &target, task->commit))
         return files;

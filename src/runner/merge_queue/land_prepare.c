@@ -107,7 +107,7 @@ static bool may_have_orphans(struct lander *l, const char *tree, const char *com
         0)
         return errno != ENOENT;
 
-    return !land_is_hash(last.text) ||
+    return !st_object_id_valid(last.text) ||
            !st_git_do(land_git_in(&l->git, tree), "diff-tree", "-r", "--quiet", "--no-renames",
                       "--diff-filter=D", "--ignore-submodules=none", last.text, commit);
 }

@@ -43,7 +43,7 @@ static bool read_task(struct lander *l, const json_t *order, strata_landing *tas
     task->rule = l->rules.rule;
 
     return task->token == out_json_get_u64(order, "token") && task->rule.known &&
-           land_is_hash(task->commit);
+           st_object_id_valid(task->commit);
 }
 
 static bool enter_tree(struct lander *l, const char *target, unsigned lane)
@@ -76,7 +76,7 @@ static bool make_result(struct lander *l, const strata_landing *task, const json
         return land_tree_of(g, task->commit, &merge->tree);
     }
 
-    if (!land_is_hash(base->tip.text) || !land_tree_of(g, base->tip.text, &base->tree))
+    if (!st_object_id_valid(base->tip.text) || !land_tree_of(g, base->tip.text, &base->tree))
         return false;
     *merge = land_merge_of(l, task, base);
     return land_merge(g, &l->turn.scratch, merge) == LAND_MERGED && land_git_answered(g);

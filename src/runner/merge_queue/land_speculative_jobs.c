@@ -132,7 +132,7 @@ static uint64_t rules_of(const json_t *result)
 static void hear_result(struct land_ahead_check *check, struct ahead_job *job)
 {
     json_auto_t *result = line_of(job, 0);
-    if (!land_is_hash(out_json_get(result, "commit")))
+    if (!st_object_id_valid(out_json_get(result, "commit")))
         return;
 
     (void)snprintf(job->commit.text, sizeof job->commit.text, "%s", out_json_get(result, "commit"));
@@ -146,7 +146,7 @@ static void hear_end(struct lander *l, struct land_ahead_check *check, const str
     json_auto_t *result = line_of(job, 0);
     json_auto_t *end = line_of(job, 1);
     const char *tree = out_json_get(result, "tree");
-    bool has_passed = json_is_true(json_object_get(end, "passed")) && land_is_hash(tree);
+    bool has_passed = json_is_true(json_object_get(end, "passed")) && st_object_id_valid(tree);
     if (has_passed)
         land_scratch_note_pass(&l->git, &l->turn.scratch, tree, rules_of(result));
 

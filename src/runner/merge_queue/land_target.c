@@ -48,7 +48,7 @@ bool land_target_read(struct land_git *g, const char *name, struct land_target *
         return false;
     out->tip = land_git_hash(g, 0);
     out->tree = land_git_hash(g, 1);
-    if (!land_is_hash(out->tip.text))
+    if (!st_object_id_valid(out->tip.text))
         return land_trouble(g, "this repository has no branch %s", name);
     return true;
 }
@@ -183,7 +183,7 @@ void land_target_unpin(struct land_git *g, const struct land_scratch *scratch,
     for (char *rest = land_format(g, "%s%s", earlier_commits(g, scratch, task), commit);
          rest != NULL;) {
         const char *pinned = strsep(&rest, ",");
-        if (!land_is_hash(pinned))
+        if (!st_object_id_valid(pinned))
             continue;
 
         const char *pin = land_format(g, ST_LANDING_PINS "%s", pinned);

@@ -39,7 +39,7 @@ static enum land_merged compare(struct land_git *g, struct work_span change, con
 static enum land_merged require_part(struct land_git *g, const struct land_merge *m,
                                      struct work_span part, const char *result)
 {
-    bool is_known = land_is_hash(part.from) && land_is_hash(part.to) &&
+    bool is_known = st_object_id_valid(part.from) && st_object_id_valid(part.to) &&
                     st_git_has_commit(land_root(g), part.to);
     return is_known ? compare(g, part, result, m->commit) : LAND_MERGED;
 }
@@ -184,7 +184,7 @@ static const char *describe_others(struct land_git *g, const struct land_scratch
     for (struct st_str rest = st_str_of(notes); rest.n > 0;) {
         struct st_str line = st_take_until(&rest, '\n');
         const char *commit = text_of(g, st_take_until(&line, ' '));
-        if (land_is_hash(commit))
+        if (st_object_id_valid(commit))
             st_buf_printf(&input, "%s\n", commit);
     }
     if (files[0] != '\0')

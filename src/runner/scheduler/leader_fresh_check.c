@@ -360,7 +360,7 @@ static bool find_commits(struct fresh_checks *all)
             return land_trouble(&all->git, "%s", strata_last_error(s)->message);
 
         bool is_done = code == STRATA_OK && strata_task_stage(&d.task) == STRATA_STAGE_DONE;
-        if (is_done && land_is_hash(d.commit))
+        if (is_done && st_object_id_valid(d.commit))
             out_need_memory(json_object_set_new(all->commits, task, json_string(d.commit)) == 0);
     }
 

@@ -109,11 +109,11 @@ int st_commit_receipts_read(struct st_git_activity *a)
     return st_lib_end_with(a->s, got);
 }
 
-static bool add_member(struct st_file_ops *ops, struct receipt_word set, struct st_str value)
+bool st_layout_member_add(struct st_file_ops *ops, const char *set, struct st_str value)
 {
     struct st_op op = {.kind = ST_OP_ADD,
                        .entity = ST_STR(ST_LAYOUT_ENTITY),
-                       .attribute = st_str_of(set.text),
+                       .attribute = st_str_of(set),
                        .value = value};
     return st_file_ops_add(ops, ST_STR(""), &op, NULL, 0);
 }
@@ -142,9 +142,10 @@ static bool collect_member(struct st_git_activity *a, struct st_new_change *chan
         if (c->made_by == NULL)
             st_buf_printf(&keys, "%s ", word_of(start_key(&c->is)).text);
         if (is_on_other_branch(a, c))
-            keys.failed |= !add_member(ops, branch_set_of(&c->is), ST_STR("1"));
+            keys.failed |= !st_layout_member_add(ops, branch_set_of(&c->is).text, ST_STR("1"));
     }
-    return !keys.failed && (keys.n == 0 || add_member(ops, set_of(changes), st_buf_str(&keys)));
+    return !keys.failed &&
+           (keys.n == 0 || st_layout_member_add(ops, set_of(changes).text, st_buf_str(&keys)));
 }
 
 int st_commit_receipts_write(struct st_git_activity *a)

@@ -22,4 +22,7 @@ int st_commit_receipts_write(struct st_git_activity *a);
 /* Whether a replica has committed a change of the same text on another branch. This one may be its squash. */
 bool st_change_starts_like_branch(strata *s, const struct st_commit_change *c);
 
+/* Collects the addition of a member to a set in ST_LAYOUT_ENTITY. False: out of memory. */
+bool st_layout_member_add(struct st_file_ops *ops, const char *set, struct st_str value);
+
 #endif

@@ -13,23 +13,13 @@
 
 #include "api/files/list/linked_worktree.h"
 #include "api/internal/run_sharing.h"
+#include "engine/privacy/ignore_lines.h"
 
 static const char begin_line[] = "# strata: files of views";
 static const char end_line[] = "# strata: end";
 
 /* People write info/exclude by hand, so it stays far below this size. Bytes. */
 #define EXCLUDE_SIZE_MAX (1024u * 1024)
-
-/* gitignore(5): a leading slash ties it to the top; what could be a pattern is escaped. */
-static void add_pattern(struct st_buf *out, const char *path)
-{
-    st_buf_add_char(out, '/');
-    for (const char *p = path; *p != '\0'; p++) {
-        if (strchr("*?[\\", *p) != NULL)
-            st_buf_add_char(out, '\\');
-        st_buf_add_char(out, *p);
-    }
-}
 
 /* Writes the text to `out`, with the pattern only if `ignored`. False: nothing to change. */
 static bool rewrite(struct st_str text, struct st_str pattern, bool ignored, struct st_buf *out)
@@ -63,7 +53,7 @@ static int change(strata *s, const char *file, const char *path, bool ignored)
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf pattern = st_buf_new();
-    add_pattern(&pattern, path);
+    st_ignore_pattern_add(st_str_of(path), &pattern);
     enum st_code code = st_file_get(file, EXCLUDE_SIZE_MAX, &text, NULL, &fault);
     if ((code == ST_OK || code == ST_NOT_FOUND) && !pattern.failed &&
         rewrite(st_buf_str(&text), st_buf_str(&pattern), ignored, &out))
@@ -97,7 +87,7 @@ void st_git_ignore_live_files(strata *s)
     st_buf_add_text(&text, "\n/" ST_CLEAN_SENTINEL "\n");
     st_files_list_live(s, &paths);
     for (struct st_str rest = st_buf_str(&paths); rest.n > 0;) {
-        add_pattern(&text, st_take_until(&rest, '\0').p);
+        st_ignore_pattern_add(st_take_until(&rest, '\0'), &text);
         st_buf_add_char(&text, '\n');
     }
 

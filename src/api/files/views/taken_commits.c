@@ -1,6 +1,7 @@
 /* taken_commits.c - see taken_commits.h. */
 #include "api/files/views/taken_commits.h"
 
+#include "api/files/git/commit_receipts.h"
 #include "api/files/recording/appending.h"
 #include "api/files/versions/save_texts.h"
 #include "api/files/views/adopted_layout.h"
@@ -92,21 +93,11 @@ int st_commit_facts_read(strata *s, const struct st_queue_commit *commit,
     return st_lib_end_with(s, st_view_call_end(&call));
 }
 
-/* False: out of memory. */
-static bool collect_member(struct st_file_ops *ops, const char *set, struct st_str member)
-{
-    struct st_op op = {.kind = ST_OP_ADD,
-                       .entity = ST_STR(ST_LAYOUT_ENTITY),
-                       .attribute = st_str_of(set),
-                       .value = member};
-    return st_file_ops_add(ops, ST_STR(""), &op, NULL, 0);
-}
-
 static int add_member(strata *s, const char *set, const char *member)
 {
     ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
     size_t written;
-    if (!collect_member(&ops, set, st_str_of(member)))
+    if (!st_layout_member_add(&ops, set, st_str_of(member)))
         return st_lib_no_memory(s);
     return st_files_append(s, &ops, &written);
 }
@@ -115,8 +106,8 @@ int st_taken_add_commit(strata *s, struct st_queue_change change)
 {
     ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
     size_t written;
-    if (!collect_member(&ops, commit_set(change.commit).text, ST_STR(TAKEN)) ||
-        !collect_member(&ops, patch_set(change).text, change.commit->id))
+    if (!st_layout_member_add(&ops, commit_set(change.commit).text, ST_STR(TAKEN)) ||
+        !st_layout_member_add(&ops, patch_set(change).text, change.commit->id))
         return st_lib_no_memory(s);
     return st_files_append(s, &ops, &written);
 }
