@@ -98,13 +98,12 @@ bool call_wire_is_answer(const json_t *answer)
     return json_is_array(json_object_get(answer, "parts"));
 }
 
-/* A newer server may know more codes. Then nothing is known about the outcome. */
-static int code_named(const char *name)
+int call_wire_code_named(const char *name, int otherwise)
 {
     for (int code = STRATA_USAGE; code >= STRATA_INTERNAL; code--)
         if (strcmp(strata_code_name(code), name) == 0)
             return code;
-    return STRATA_OUTCOME_UNKNOWN;
+    return otherwise;
 }
 
 int call_wire_read_error(const json_t *answer, struct action_error *out)
@@ -114,7 +113,8 @@ int call_wire_read_error(const json_t *answer, struct action_error *out)
     if (text_at(error, "code") == NULL)
         return STRATA_OK;
 
-    out->code = code_named(text_at(error, "code"));
+    /* A newer server may know more codes. Then nothing is known about the outcome. */
+    out->code = call_wire_code_named(text_at(error, "code"), STRATA_OUTCOME_UNKNOWN);
     st_format_whole(out->message, sizeof out->message, "%s", out_json_get(error, "message"));
     st_format_whole(out->hint, sizeof out->hint, "%s", out_json_get(error, "hint"));
     out->action = text_at(error, "action");

@@ -60,4 +60,7 @@ json_t *call_wire_run(struct action_call *call, const json_t *request);
  * machine. Returns a code. */
 int call_wire_acknowledge(struct action_call *call, const char *const *ids, size_t count);
 
+/* The error code with this name, as strata_code_name() gives it. */
+int call_wire_code_named(const char *name, int otherwise);
+
 #endif

@@ -34,11 +34,6 @@ struct st_str commit_message_unknown_part(const char *template)
     return ST_STR("");
 }
 
-static bool continues_character(char byte)
-{
-    return ((unsigned char)byte & 0xC0) == 0x80;
-}
-
 /* Cuts between words if it can, and else between characters. */
 static struct st_str shortened(struct st_str line)
 {
@@ -50,9 +45,7 @@ static struct st_str shortened(struct st_str line)
         size--;
     if (size == 0)
         size = SUBJECT_SIZE_MAX;
-    while (size > 0 && continues_character(line.p[size]))
-        size--;
-    return (struct st_str){line.p, size};
+    return st_text_cut(line, size);
 }
 
 /* Bytes that are no UTF-8 stay as they are. */

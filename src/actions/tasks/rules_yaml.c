@@ -5,6 +5,7 @@
 #include "api/internal/front_rules.h"
 #include "base/util/edit_distance.h"
 #include "base/util/text_scan.h"
+#include "engine/privacy/file_names.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -58,16 +59,6 @@ static const struct rule_key keys[] = {
 #define TRUE_WORDS  "true yes on"
 #define FALSE_WORDS "false no off"
 #define NULL_WORDS  "null ~"
-
-static bool is_one_of(const char *text, const char *words)
-{
-    for (struct st_str rest = st_str_of(words); rest.n > 0;) {
-        struct st_str word = st_take_until(&rest, ' ');
-        if (strlen(text) == word.n && strncasecmp(text, word.p, word.n) == 0)
-            return true;
-    }
-    return false;
-}
 
 static const char **text_in(strata_landing_change *rules, const struct rule_key *key)
 {
@@ -160,7 +151,7 @@ static bool reject_key(struct rules_reader *r, const char *typed)
     char *name = action_format(r->call, "%s", typed + strspn(typed, "-"));
     for (char *c = name; *c != '\0'; c++)
         *c = (char)(*c == '_' ? '-' : tolower((unsigned char)*c));
-    if (is_one_of(name, SYNCED_RULES))
+    if (st_name_is_one_of(st_str_of(name), SYNCED_RULES))
         return reject(r, "`%s` is synced with the workspace; set it with `strata rules --%s`",
                       typed, name);
 
@@ -212,8 +203,8 @@ static bool note_key(struct rules_reader *r, const struct rule_key *key)
 
 static bool check_value(struct rules_reader *r, const struct rule_key *key, const char *value)
 {
-    bool is_null =
-        r->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE && is_one_of(value, NULL_WORDS);
+    bool is_null = r->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE &&
+                   st_name_is_one_of(st_str_of(value), NULL_WORDS);
     bool removes = strcmp(value, "none") == 0 || strcmp(value, "0") == 0;
     if (value[0] == '\0' || is_null || removes)
         return reject(r, "`%s` has no value; give one, or remove the line", key->name);
@@ -238,8 +229,8 @@ static bool read_item(struct rules_reader *r, const struct rule_key *key, const 
         return false;
 
     if (key->if_true != NULL) {
-        *text = is_one_of(value, TRUE_WORDS) ? key->if_true : NULL;
-        bool is_flag = *text != NULL || is_one_of(value, FALSE_WORDS);
+        *text = st_name_is_one_of(st_str_of(value), TRUE_WORDS) ? key->if_true : NULL;
+        bool is_flag = *text != NULL || st_name_is_one_of(st_str_of(value), FALSE_WORDS);
         return is_flag || reject(r, "`%s` is true or false", key->name);
     }
 
@@ -307,7 +298,8 @@ static bool needs_quotes(const char *text)
             return true;
 
     bool begins_plainly = isalpha((unsigned char)text[0]) || text[0] == '.' || text[0] == '/';
-    bool has_other_type = is_one_of(text, TRUE_WORDS " " FALSE_WORDS " " NULL_WORDS);
+    bool has_other_type =
+        st_name_is_one_of(st_str_of(text), TRUE_WORDS " " FALSE_WORDS " " NULL_WORDS);
     return !begins_plainly || has_other_type || text[strlen(text) - 1] == ' ';
 }
 

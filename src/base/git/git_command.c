@@ -205,9 +205,7 @@ const char **st_git_variables(const struct st_git *g, const struct st_git_call *
 
 static const char **command_in(const char *dir, const char *const *args, struct st_arena *memory)
 {
-    size_t count = 0;
-    while (args[count] != NULL)
-        count++;
+    size_t count = count_words(args);
 
     const char *const start[] = {"git", "-C", dir};
     const char **argv = st_arena_take(memory, sizeof start + (count + 1) * sizeof *args);

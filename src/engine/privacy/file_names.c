@@ -1,6 +1,8 @@
 /* file_names.c - see file_names.h. */
 #include "engine/privacy/file_names.h"
 
+#include "engine/privacy/secret_fields.h"
+
 #define LANGUAGES                                                                                  \
     "sh bash zsh fish ps1 py js mjs cjs jsx ts tsx rb pl php lua go rs c h cc cpp java kt cs "     \
     "swift"
@@ -9,14 +11,9 @@
     "lzo br z skill z0* z1* r0* r1*"
 #define MARKUP "mdx rst org adoc asciidoc"
 
-static bool is_capital(char c)
-{
-    return c >= 'A' && c <= 'Z';
-}
-
 static int lowercase(char c)
 {
-    return is_capital(c) ? c - 'A' + 'a' : c;
+    return st_is_upper(c) ? c - 'A' + 'a' : c;
 }
 
 static bool is_letter(char c)
@@ -64,7 +61,7 @@ struct st_str st_name_next_word(struct st_str *rest)
 
     size_t size = rest->n > 0;
     while (size < rest->n && is_letter(rest->p[size]) &&
-           (!is_capital(rest->p[size]) || is_capital(rest->p[size - 1])))
+           (!st_is_upper(rest->p[size]) || st_is_upper(rest->p[size - 1])))
         size++;
     return st_take_front(rest, size);
 }

@@ -6,6 +6,7 @@
  * So each separator in a name is tried as the beginning of a mark.
  */
 #include "engine/privacy/file_names.h"
+#include "engine/privacy/secret_fields.h"
 
 #define SEPARATORS " .-_(~"
 
@@ -27,17 +28,12 @@ static bool is_among(char c, const char *characters)
     return memchr(list.p, c, list.n) != NULL;
 }
 
-static bool is_digit(char c)
-{
-    return c >= '0' && c <= '9';
-}
-
 /* `tail` has no words, so it is a number or nothing. */
 static enum st_copy_mark number_mark_of(struct st_str head, struct st_str tail)
 {
     size_t digit_count = 0;
     for (size_t i = 0; i < tail.n; i++)
-        digit_count += is_digit(tail.p[i]);
+        digit_count += st_is_digit(tail.p[i]);
 
     /* A year or a month names a part of a series. A full date may name a backup. */
     bool is_period = (digit_count == 4 || digit_count == 6) && tail.p[1] == '2' && tail.p[2] == '0';
@@ -47,7 +43,7 @@ static enum st_copy_mark number_mark_of(struct st_str head, struct st_str tail)
         return ST_CERTAIN_MARK;
 
     /* If it continues a number, it is part of a date or a version. */
-    return is_digit(head.p[head.n - 1]) ? ST_NO_MARK : ST_POSSIBLE_MARK;
+    return st_is_digit(head.p[head.n - 1]) ? ST_NO_MARK : ST_POSSIBLE_MARK;
 }
 
 /* `tail` begins with a separator, and follows `head` in the name. */
@@ -115,7 +111,7 @@ static void visit_packed_folders(struct st_str name,
     struct st_str undated = name;
     while (undated.n > 0 && is_among(undated.p[0], "0123456789-_ "))
         st_take_front(&undated, 1);
-    if (undated.n < name.n && is_digit(name.p[0]) && !is_digit(undated.p[-1]))
+    if (undated.n < name.n && st_is_digit(name.p[0]) && !st_is_digit(undated.p[-1]))
         visit_packed_folders(undated, visit, arg);
 }
 

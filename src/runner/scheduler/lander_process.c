@@ -1,6 +1,7 @@
 /* lander_process.c - see lander_process.h. */
 #include "runner/scheduler/lander_process.h"
 
+#include "actions/dispatch/call_wire.h"
 #include "base/os/job_note.h"
 #include "base/os/process_link.h"
 #include "base/util/alloc.h"
@@ -18,14 +19,6 @@ static void hear_event(struct run_lander *l, struct st_str line)
     l->hear(l->arg, &event);
 }
 
-static int code_named(const char *name)
-{
-    for (int code = STRATA_USAGE; code >= STRATA_INTERNAL; code--)
-        if (strcmp(strata_code_name(code), name) == 0)
-            return code;
-    return STRATA_IO;
-}
-
 /* The lander always speaks JSON, but the person may not have asked for that. So the host says it anew. */
 static void pass_message_on(struct run_lander *l, struct st_str line)
 {
@@ -37,8 +30,8 @@ static void pass_message_on(struct run_lander *l, struct st_str line)
     } else if (json_object_get(json, "warning") != NULL) {
         host_warn(l->h, "%s", out_json_get(json, "warning"));
     } else if (error != NULL) {
-        (void)host_error(l->h, code_named(out_json_get(error, "code")), out_json_get(error, "hint"),
-                         "%s", out_json_get(error, "message"));
+        (void)host_error(l->h, call_wire_code_named(out_json_get(error, "code"), STRATA_IO),
+                         out_json_get(error, "hint"), "%s", out_json_get(error, "message"));
     } else {
         (void)st_fd_write(STANDARD_ERROR, line);
         (void)st_fd_write(STANDARD_ERROR, ST_STR("\n"));

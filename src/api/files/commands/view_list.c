@@ -172,6 +172,19 @@ static int add_locked(strata *s, const struct st_view *view, const strata_view_o
     return STRATA_OK;
 }
 
+static int begin_with_subject(strata *s, const struct st_view *view, const char *what,
+                              const char *subject)
+{
+    if (subject[0] != '\0' && !view->takes_subject) {
+        st_lib_fail(s, ST_USAGE, "the view %s takes no entity, but '%.80s' was given", view->name,
+                    subject);
+        return st_lib_hint(s, "leave out --entity; it limits a view of facts to one subject, as "
+                              "in: strata view add facts --entity api");
+    }
+    int code = subject[0] != '\0' ? st_lib_name(s, what, subject) : STRATA_OK;
+    return code == STRATA_OK ? st_files_begin(s) : code;
+}
+
 int strata_view_add(strata *s, const strata_view_options *o, strata_view *out)
 {
     ST_ENTER(s);
@@ -181,15 +194,7 @@ int strata_view_add(strata *s, const strata_view_options *o, strata_view *out)
         return st_lib_hint(s, "views are: heartbeat, facts, queue");
     }
     const char *subject = ST_HAS(o, subject) && o->subject != NULL ? o->subject : "";
-    if (subject[0] != '\0' && !view->takes_subject) {
-        st_lib_fail(s, ST_USAGE, "the view %s takes no entity, but '%.80s' was given", view->name,
-                    subject);
-        return st_lib_hint(s, "leave out --entity; it limits a view of facts to one subject, as "
-                              "in: strata view add facts --entity api");
-    }
-    int code = subject[0] != '\0' ? st_lib_name(s, "entity", subject) : STRATA_OK;
-    if (code == STRATA_OK)
-        code = st_files_begin(s);
+    int code = begin_with_subject(s, view, "entity", subject);
     if (code != STRATA_OK)
         return code;
     code = add_locked(s, view, o, subject, out);
@@ -311,15 +316,7 @@ int strata_view_adopt(strata *s, const strata_view_options *o, strata_adoption *
     const struct st_view *view = o->name != NULL ? st_view_find(o->name) : NULL;
     if (view != &st_view_queue && view != &st_view_heartbeat)
         return st_lib_fail(s, ST_USAGE, "only a queue or a heartbeat file can be adopted");
-    if (subject[0] != '\0' && !view->takes_subject) {
-        st_lib_fail(s, ST_USAGE, "the view %s takes no entity, but '%.80s' was given", view->name,
-                    subject);
-        return st_lib_hint(s, "leave out --entity; it limits a view of facts to one subject, as "
-                              "in: strata view add facts --entity api");
-    }
-    int code = subject[0] != '\0' ? st_lib_name(s, "channel", subject) : STRATA_OK;
-    if (code == STRATA_OK)
-        code = st_files_begin(s);
+    int code = begin_with_subject(s, view, "channel", subject);
     if (code != STRATA_OK)
         return code;
     return st_files_end(s, adopt_locked(s, o, subject, out));

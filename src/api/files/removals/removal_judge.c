@@ -2,6 +2,7 @@
 #include "api/files/removals/removal_judge.h"
 
 #include "base/util/hash_map.h"
+#include "engine/privacy/secret_fields.h"
 
 #include <fnmatch.h>
 
@@ -36,15 +37,10 @@ static const char *const dated_names[] = {
     DAY "[-_.]" DAY "[-_.]" YEAR "*",
 };
 
-static bool is_digit(char c)
-{
-    return c >= '0' && c <= '9';
-}
-
 static bool has_dated_name(const char *path)
 {
     for (const char *at = path; *at != '\0'; at++) {
-        bool starts_number = is_digit(*at) && (at == path || !is_digit(at[-1]));
+        bool starts_number = st_is_digit(*at) && (at == path || !st_is_digit(at[-1]));
         for (size_t i = 0; starts_number && i < sizeof dated_names / sizeof *dated_names; i++)
             if (fnmatch(dated_names[i], at, FNM_PATHNAME) == 0)
                 return true;

@@ -18,7 +18,7 @@ int st_kept_rules_match(strata *s, const char *folder, struct st_str paths, stru
 int st_adopted_rules_each_shared(strata *s, st_track_remark_visit *visit, void *arg);
 /* Removes all lines that a .gitignore here has lost. */
 int st_former_rules_remove(strata *s);
-/* `name` is "!RULE", or a path below the top that a rule spells out. */
+/* `name` is "!RULE", or a path below the top that a rule spells out. NULL: the rules that .gitignore has lost. */
 int st_kept_rule_remove(strata *s, const char *name, bool *is_removed);
 /* Visits the adopted rules. Those of this worktree have no replica. */
 int st_ignore_rules_each(strata *s, bool with_own, st_track_remark_visit *visit, void *arg);
