@@ -3,7 +3,6 @@
 
 #include "api/arrived_work.h"
 #include "api/coordination/agent_heartbeats.h"
-#include "api/coordination/ledger_access.h"
 #include "api/files/commands/uncommitted.h"
 #include "api/files/versions/file_merge.h"
 #include "api/internal/merge_queue.h"

@@ -5,7 +5,6 @@
 #include "base/os/file_replace.h"
 #include "base/os/terminal.h"
 #include "base/os/utf8_snprintf.h"
-#include "base/util/text_scan.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -11,7 +11,6 @@
 #include "actions/output/print_lines.h"
 #include "actions/pending/cases_internal.h"
 #include "api/internal/attention.h"
-#include "base/util/text_scan.h"
 
 #include <stdlib.h>
 

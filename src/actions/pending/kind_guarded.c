@@ -1,6 +1,5 @@
 /* kind_guarded.c - the case of a task whose work touches guarded files. */
 #include "actions/output/escapes_and_times.h"
-#include "actions/output/task_output.h"
 #include "actions/pending/cases_internal.h"
 #include "api/internal/landing_exceptions.h"
 

@@ -3,7 +3,6 @@
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/landing_output.h"
 #include "actions/output/pull_request_output.h"
-#include "actions/output/task_output.h"
 #include "actions/pending/cases_internal.h"
 #include "api/internal/merge_queue.h"
 #include "base/git/git.h"

@@ -7,7 +7,6 @@
  */
 #include "api/storage/backup_internal.h"
 
-#include "api/coordination/ledger_access.h"
 #include "api/files/rules/rule_store.h"
 #include "api/internal/project_memory.h"
 #include "api/storage/local_state.h"
@@ -18,7 +17,6 @@
 #include "engine/sync/sync.h"
 
 #include <errno.h>
-#include <stdio.h>
 
 /* Such changes are rare, so a second attempt nearly always works. */
 #define ATTEMPTS_MAX 5

@@ -2,7 +2,6 @@
  * instead of a title. */
 #include "api/tasks/tasks.h"
 
-#include "api/coordination/agent_heartbeats.h"
 #include "base/os/job_note.h"
 #include "engine/core/agent_address.h"
 #include "engine/core/stored_phrases.h"

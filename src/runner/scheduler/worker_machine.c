@@ -7,7 +7,6 @@
  */
 #include "api/internal/worker_attempts.h"
 #include "base/os/disk_space.h"
-#include "engine/causal/stage.h"
 #include "engine/core/stored_phrases.h"
 #include "runner/host/retrying.h"
 #include "runner/scheduler/worker.h"

@@ -1,6 +1,5 @@
 /* worker_verdict.c - carries out the orders of the pure verdict (attempt_verdict.h), and gives its reasons words. */
 #include "actions/output/commit_message.h"
-#include "actions/output/remarks.h"
 #include "actions/output/task_past.h"
 #include "actions/tasks/partial_work.h"
 #include "api/internal/front_files.h"

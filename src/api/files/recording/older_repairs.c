@@ -5,7 +5,6 @@
 #include "api/files/recording/gate.h"
 #include "api/files/versions/conflict_items.h"
 #include "api/files/versions/older_releases/crdt_conflicts.h"
-#include "api/files/versions/older_releases/repairs.h"
 #include "api/files/versions/save_write.h"
 #include "base/os/trace.h"
 

@@ -1,8 +1,6 @@
 /* index.c - the index: the handle, transactions, the position, what it has applied. See index.h. */
 #include "engine/store/index/index_internal.h"
 
-#include "engine/store/log/log_internal.h"
-
 #include <stdlib.h>
 #include <string.h>
 

@@ -3,7 +3,6 @@
 
 #include "engine/core/ephemeral.h"
 #include "engine/store/log/changed_lines.h"
-#include "engine/store/log/log_epoch_folding.h"
 
 #include <stdio.h>
 

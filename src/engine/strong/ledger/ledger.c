@@ -2,7 +2,6 @@
 #include "engine/strong/ledger/ledger_internal.h"
 
 #include "base/os/trace.h"
-#include "engine/strong/ledger/git_ledger.h"
 #include "engine/strong/ledger/ledger_notes.h"
 #include "engine/strong/ledger/ledger_programs.h"
 #include "engine/strong/ledger/ledger_trace.h"

@@ -15,7 +15,6 @@
 #include "base/git/git.h"
 #include "base/os/file_replace.h"
 #include "base/os/process.h"
-#include "base/util/alloc.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/running_service.h"
 
