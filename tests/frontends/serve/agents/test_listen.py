@@ -97,6 +97,15 @@ class Listen(AgentsCase):
         self.assertIsNone(self.local("serve", "--listen", "off")["agents"]["url"])
         self.assertFalse(is_open(url))
 
+    def test_the_pin_of_an_rsa_certificate_in_a_chain_is_that_of_curl(self):
+        for name in ["own", "other"]:
+            self.workspace.shell(f"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN={name} -keyout {name}.key -out {name}.crt")
+        self.workspace.shell("cat own.crt other.crt >chain.crt")
+        self.serve()
+
+        agents = self.local("serve", "--listen", HERE, "--certificate", "chain.crt", "--certificate-key", "own.key")["agents"]
+        self.assertEqual(self.status(agents["url"], "-k", "--pinnedpubkey", agents["pin"]), 200)
+
 
 if __name__ == "__main__":
     unittest.main()
