@@ -89,7 +89,7 @@ int strata_flush(strata *s);
 /* Updates the index ahead of the next read. If another process is doing that, does nothing. */
 int strata_idle(strata *s);
 
-/* Sends a heartbeat for the handle's agent. A new status is also a record. Not flushed. */
+/* Sends a heartbeat for the handle's agent. A new status is also a record, which is flushed. */
 int strata_beat(strata *s, const char *status);
 
 /* --- reading ---------------------------------------------------------------------------------- */

@@ -74,7 +74,7 @@ static int describe_question(strata *s, struct found_case *c)
         {0},
     };
     bool is_for_approval = question_is_for_approval(out_json_get(c->evidence, "question"));
-    /* Programs for 0.8.0 give a fresh check its yes with `answer`. */
+    /* Users' programs give a fresh check its yes with `answer`. */
     bool needs_text =
         !is_for_approval || question_is_of_fresh_check(out_json_get(c->evidence, "question"));
     strata_task_details d;

@@ -246,7 +246,7 @@ int strata_landing_settings_get(strata *s, const char *id, strata_landing_settin
     if (code == STRATA_OK)
         code = st_task_code(s, lend_with_defaults(s, &rule, &whole));
 
-    /* A program of 0.6.0 has a shorter struct. */
+    /* The caller's struct may be from an older version, and shorter. */
     whole.size = out->size < sizeof whole ? out->size : sizeof whole;
     if (code == STRATA_OK)
         memcpy(out, &whole, whole.size);

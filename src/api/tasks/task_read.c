@@ -104,7 +104,7 @@ static void fill_depends(struct filling *f, const struct st_attribute *a)
         if (item->kind != ST_ITEM_MEMBER || item->value_kind != ST_VALUE_LINK || again)
             continue;
         if (st_str_equal(item->value, ST_STR(ST_SCHEDULE_ENTITY))) {
-            f->out->waits--; /* this dependency of a rule only stops older versions */
+            f->out->waits--; /* it only keeps a rule from being claimed: occurrence.h */
             continue;
         }
         list[n++] = text_of(f, item->value.n > 0 && item->value.p[0] == '#'

@@ -1,6 +1,6 @@
 /*
  * once_tool_mark.h - how a rule for a once-only tool stores --only-with-key: as a last name in its list
- * of key arguments. No call has such an argument. So 0.6.0 makes the same keys, and guards every call.
+ * of key arguments. No call has such an argument. So the mark cannot be mistaken for one.
  */
 #ifndef ST_CORE_ONCE_TOOL_MARK_H
 #define ST_CORE_ONCE_TOOL_MARK_H

@@ -1,7 +1,7 @@
 /*
  * index_notes.h - rows that a reader derives from the state, and keeps in the index for later readers.
  *
- * Older programs share the index. They apply records, but leave such rows alone. So notes must say
+ * A process that applies records leaves such rows alone, since only their reader knows them. So notes must say
  * up to which entry of the history they hold, and whoever reads them brings them up to date first.
  * They are no part of the digest, and are gone when the index is rebuilt.
  */

@@ -97,13 +97,13 @@ struct st_page {
     uint64_t durable;          /* atomic mark: the watermark, up to which all is flushed */
     uint64_t flushing;         /* atomic mark: 0, or how far a flush is under way */
     uint32_t tail_changes;     /* atomic: counts changes; tail[tail_changes % 2] is current */
-    uint32_t changes;          /* atomic: the same, for processes of version 0.1.0 */
+    uint32_t changes;          /* unused; it keeps the layout */
     uint64_t previous_epoch;   /* for processes that still wait for that epoch */
     uint64_t previous_durable; /* the counter up to which it was kept */
     uint8_t boot_id[16];
     /* the fields up to here share a 512-byte sector, so they reach the disk together */
     uint32_t wake;     /* atomic futex word: changes with every flush result */
-    uint32_t sleepers; /* used by version 0.1.0 only */
+    uint32_t sleepers; /* unused; it keeps the layout */
     struct st_tail tail[2];
     struct st_holder holders[ST_LOCK_KINDS];
     uint32_t closing;   /* the open segment takes no more records; only with allows_snapshots */

@@ -108,7 +108,7 @@ enum st_catch_up {
 /* The numbers that may stand for this state directory, and also for copies of it. */
 struct st_machine_numbers {
     uint64_t current;
-    uint64_t derived;  /* from the host name; it names the clock, and 0.7.0 goes by it */
+    uint64_t derived;  /* from the host name; it names the clock */
     uint64_t former;   /* 0: none */
     uint64_t since_ms; /* on the boot clock: since when `current` is known to apply */
 };
