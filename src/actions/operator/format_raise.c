@@ -37,9 +37,9 @@ const struct action format_actions[] = {
             "The format number says which programs may work in a workspace. It rises by itself "
             "once every machine and job of the last 30 days has the new program. This command "
             "raises it now, and cannot be undone. Machines and jobs that are behind then stop "
-            "with a message. Their edits are kept, and travel after their upgrade.\n\n"
-            "The command is refused while a key is running, or while an earlier release runs a "
-            "command under a lock.",
+            "with a message. A machine keeps its edits, and they travel after its upgrade.\n\n"
+            "If the ledger is on one machine, run it there. It is refused while a key is running, "
+            "a job holds a lock or claim, or an earlier release runs a command under a lock.",
         .examples = {{"strata format raise",
                       "if `strata pending` names a job that no longer runs"}},
     },

@@ -48,8 +48,10 @@ int format_case_find(struct case_search *all)
     uint64_t since_ms = status.waiting_since_ms;
     if (since_ms == 0)
         since_ms = st_clock_ms(ST_CLOCK_WALL);
-    return case_add(all, CASE_REPLICA, "replica:" CASE_FORMAT_SUBJECT ":0", CASE_FORMAT_SUBJECT,
-                    since_ms, title_of(&status), json_pack("{s:o}", "behind", behind));
+    return case_add(
+        all, CASE_REPLICA, "replica:" CASE_FORMAT_SUBJECT ":0", CASE_FORMAT_SUBJECT, since_ms,
+        title_of(&status),
+        json_pack("{s:o,s:b}", "behind", behind, "can_raise", status.can_be_raised_here));
 }
 
 static void show_laggard(struct found_case *c, const json_t *one)
@@ -84,7 +86,10 @@ void format_case_describe(struct found_case *c)
         {"raise", "Raise the format number now; those that are behind stop until their upgrade",
          .call = {{"format", "raise"}, .subject = ""}},
         {0}};
-    case_offer(c, answers);
+    if (json_is_true(json_object_get(c->evidence, "can_raise")))
+        case_offer(c, answers);
+    else
+        case_show(c, "to go ahead", "run `strata format raise` on the coordinator");
     case_say_meanwhile(c, "Work goes on under the earlier rules. A machine or job no longer counts "
                           "30 days after it was last seen.");
 }

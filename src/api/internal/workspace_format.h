@@ -15,8 +15,7 @@ struct st_laggard {
     const char *name;
     const char *version; /* "": it has not reported one */
     bool is_job;
-    bool
-        has_old_process; /* the program is new, but a process of the earlier one still has a lease */
+    bool has_old_process; /* the program is new, but a process of the earlier one still runs */
     uint64_t seen_ms;
 };
 
@@ -26,6 +25,7 @@ struct st_format_status {
     uint64_t waiting_since_ms;   /* when this replica has announced the new program; 0: not yet */
     struct st_laggard *laggards; /* machines first; lent until the next call */
     size_t laggard_count;
+    bool can_be_raised_here; /* otherwise another replica is the coordinator */
 };
 
 unsigned st_format_number(const strata *s);

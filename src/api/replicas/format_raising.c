@@ -37,18 +37,20 @@ static int raise_format(strata *s, bool tells_others)
 
 enum contact { CONTACT_NONE, CONTACT_SYNCED, CONTACT_CLUSTER };
 
-static bool may_rise(strata *s, const struct st_format_survey *survey, enum contact contact)
+/* Only a replica that has the ledger sees which commands are running, and can keep an earlier release from it. */
+static bool may_decide(const struct st_format_survey *survey)
 {
-    if (survey->laggard_count > 0 || survey->running_key[0] != '\0')
+    return survey->has_ledger || survey->known_count == 0;
+}
+
+static bool may_rise(const struct st_format_survey *survey, enum contact contact)
+{
+    if (!may_decide(survey) || survey->laggard_count > 0 || survey->running_key[0] != '\0')
         return false;
 
     /* A cluster exchanges records in its own time. If all others seem silent, it may be this machine that was away. */
-    if (contact == CONTACT_CLUSTER)
-        return survey->recent_count > 0 || survey->known_count == 0;
-
-    /* Only a replica that has the ledger sees which commands are running. */
-    bool has_ledger = s->ledger != NULL && st_ledger_here(s->ledger);
-    return has_ledger || survey->recent_count == 0;
+    bool may_have_been_away = survey->recent_count == 0 && survey->known_count > 0;
+    return contact != CONTACT_CLUSTER || !may_have_been_away;
 }
 
 static int review(strata *s, enum contact contact)
@@ -60,7 +62,7 @@ static int review(strata *s, enum contact contact)
 
     if (survey.is_raised_elsewhere)
         return raise_format(s, false);
-    if (may_rise(s, &survey, contact))
+    if (may_rise(&survey, contact))
         return raise_format(s, contact != CONTACT_NONE);
 
     /* Only a record tells the others that this replica has the new program. */
@@ -142,11 +144,13 @@ int st_format_status_get(strata *s, struct st_format_status *out)
     if (code == STRATA_OK) {
         out->laggards = survey.laggards;
         out->laggard_count = survey.laggard_count;
+        out->can_be_raised_here = may_decide(&survey);
     }
     return code;
 }
 
-/* An earlier program could neither report the result of its command, nor release its lock with its edits. */
+/* An earlier program could neither report the result of its command, nor release its lock with its edits. And
+ * the edits of a job would be lost with it. */
 static int refuse_if_busy(strata *s)
 {
     struct st_format_survey survey;
@@ -154,14 +158,21 @@ static int refuse_if_busy(strata *s)
     if (code != STRATA_OK)
         return code;
 
+    if (!may_decide(&survey)) {
+        st_lib_fail(s, ST_UNAVAILABLE, "only the coordinator can raise the format number");
+        return st_lib_hint(s, "nothing was changed; upgrade the coordinator, and run this there");
+    }
+
     if (survey.running_key[0] != '\0')
         st_lib_fail(s, ST_CONFLICT, "the command of the key %s is running", survey.running_key);
     else if (survey.old_lock[0] != '\0')
         st_lib_fail(s, ST_CONFLICT, "an earlier release runs a command under the lock %s",
                     survey.old_lock);
+    else if (survey.job_lease[0] != '\0')
+        st_lib_fail(s, ST_CONFLICT, "a job holds %s", survey.job_lease);
     else
         return STRATA_OK;
-    return st_lib_hint(s, "nothing was changed; try again when that command has ended");
+    return st_lib_hint(s, "nothing was changed; try again when that has ended");
 }
 
 int st_format_raise_now(strata *s, bool *has_raised)

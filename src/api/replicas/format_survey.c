@@ -56,8 +56,7 @@ static enum st_code add_request(void *arg, const struct st_program_request *requ
     struct program_sighting seen = {.replica = request->machine,
                                     .time_ms = request->time_ms,
                                     .is_current = request->is_current,
-                                    .has_old_process =
-                                        request->holds_lease && !request->is_current};
+                                    .has_old_process = request->is_running && !request->is_current};
     if (seen.has_old_process && request->lock.n > 0)
         (void)snprintf(k->out->old_lock, sizeof k->out->old_lock, "%.*s", (int)request->lock.n,
                        request->lock.p);
@@ -88,7 +87,8 @@ static int survey_ledger(struct format_search *k)
         return code == STRATA_UNAVAILABLE ? STRATA_OK : code;
 
     k->out->is_raised_elsewhere = st_ledger_has_raised_format(s->ledger);
-    if (k->out->is_raised_elsewhere || !st_ledger_here(s->ledger))
+    k->out->has_ledger = st_ledger_here(s->ledger);
+    if (k->out->is_raised_elsewhere || !k->out->has_ledger)
         return STRATA_OK;
 
     code = st_lib_ledger_code(s, st_ledger_peek(s->ledger));
@@ -98,6 +98,13 @@ static int survey_ledger(struct format_search *k)
     enum st_code got = st_program_requests_each(s->ledger, k->since_ms, add_request, k);
     if (got == ST_OK)
         got = st_running_key_find(s->ledger, k->out->running_key);
+    if (got == ST_OK)
+        got = st_job_lease_find(s->ledger, k->out->job_lease);
+
+    /* Nothing tells the names and programs of these jobs any more. */
+    struct program_sighting dropped = {.time_ms = st_dropped_jobs_seen_ms(s->ledger)};
+    if (got == ST_OK && dropped.time_ms != 0)
+        got = add(k, dropped);
     return st_lib_ledger_end(s, got);
 }
 

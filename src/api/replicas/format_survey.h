@@ -9,10 +9,13 @@
 struct st_format_survey {
     struct st_laggard *laggards; /* lent by the arena */
     size_t laggard_count;
-    size_t known_count, recent_count;      /* of other machines */
-    bool is_raised_elsewhere;              /* the ledger says so; nothing else is filled in then */
+    size_t known_count, recent_count; /* of other machines */
+    bool is_raised_elsewhere;         /* the ledger says so; nothing else is filled in then */
+    bool
+        has_ledger; /* otherwise another replica is the coordinator, and the names below are empty */
     char running_key[ST_KEY_SIZE_MAX + 1]; /* "": none */
     char old_lock[ST_NAME_SIZE_MAX + 1]; /* that a process of an earlier program holds; "": none */
+    char job_lease[ST_KEY_SIZE_MAX + 1]; /* a lock or claim that a job holds; "": none */
 };
 
 /* From the records and entries that are here. Not within a read. */

@@ -114,6 +114,21 @@ static void test_it_rises_when_the_last_machine_has_the_new_program(void **state
     world_same_digest("desk", "pi");
 }
 
+/* An earlier release on the coordinator would go on granting locks. */
+static void test_only_the_coordinator_raises_it(void **state)
+{
+    (void)state;
+    bool has_raised;
+    two_in_earlier_format();
+    world_clock_ms = 31 * DAY_MS;
+    world_merge("pi", "desk");
+    strata *s = world_open("pi", NULL);
+    expect_code(s, st_format_raise_now(s, &has_raised), STRATA_UNAVAILABLE);
+    assert_int_equal(st_format_number(s), 4);
+    strata_close(s);
+    world_clock_ms = 0;
+}
+
 static void test_a_new_replica_takes_on_the_earlier_format(void **state)
 {
     (void)state;
@@ -217,6 +232,7 @@ int main(void)
         TEST(test_a_replica_that_is_alone_raises_it_when_it_is_opened),
         TEST(test_until_then_no_record_names_it),
         TEST(test_it_rises_when_the_last_machine_has_the_new_program),
+        TEST(test_only_the_coordinator_raises_it),
         TEST(test_a_new_replica_takes_on_the_earlier_format),
         TEST(test_a_machine_counts_for_30_days),
         TEST(test_a_replica_follows_a_record),

@@ -193,6 +193,21 @@ upgrades_in_order() { # upgrades_in_order NAME NAME NAME
     has "$output" "$NEWER"
 }
 
+@test "a job counts although an archive has dropped its entries, and is not cut off while it holds a lock" {
+    old_workspace
+    job_runs first
+    install_on a "$new"
+    upgrade b
+    sync_at a
+    STRATA=$(program_of a) person 0 -C a archive --older-than 0 --drop --yes
+    sync_at a b a
+    waits_for a ephemeral
+
+    at deploy 0 lock acquire build --ttl 1h
+    raise_at a 3
+    has "$output" "a job holds build"
+}
+
 @test "a machine that only uses keys counts too" {
     old_workspace
     git clone -q "$HUB" c 2>/dev/null
@@ -245,6 +260,22 @@ WAITS='touch "$TOP/began"; until [ -e "$TOP/go" ]; do sleep 0.1; done'
     at b 0 lock build -- grep "under the lock" "$TOP/b/notes.md"
     sync_at a b a
     has_risen_at a
+}
+
+@test "a single machine waits for a worker of 0.11.0, also after its agent has ended the claim" {
+    find_old
+    manage_services "$STRATA"
+    "$old" -C a init
+    "$old" -C a add task
+    "$old" -C a work --agent ann --wait 0s -- sh -c "'$STRATA' done \$STRATA_TASK; $WAITS" 3>&- &
+    patiently test -e began
+    at a 0 status --json
+    json '.data.format == 4'
+
+    touch go
+    wait $!
+    at a 0 status --json
+    json '.data.format == 5'
 }
 
 @test "a command that this release runs under a lock goes on while the number rises" {

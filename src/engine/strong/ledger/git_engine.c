@@ -367,6 +367,19 @@ struct st_git_job st_git_ledger_job(struct st_ledger *s, uint64_t machine)
     return st_git_jobs_find(&git_of(s->order)->cursor.jobs, machine);
 }
 
+uint64_t st_git_ledger_jobs_pushed_ms(struct st_ledger *s, uint64_t position)
+{
+    if (st_ledger_remote(s) == NULL)
+        return 0;
+
+    const struct st_git_job *jobs = git_of(s->order)->cursor.jobs.list;
+    uint64_t latest_s = 0;
+    for (const struct st_git_job *job = jobs; job < jobs + ST_GIT_JOBS_MAX; job++)
+        if (job->position <= position && job->pushed_s > latest_s)
+            latest_s = job->pushed_s;
+    return latest_s * 1000;
+}
+
 /* --- opening ---------------------------------------------------------------------------------- */
 
 static struct st_git_engine *engine_new(struct st_file *f)

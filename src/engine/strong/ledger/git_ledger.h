@@ -164,5 +164,7 @@ struct st_git_history {
 struct st_git_history st_git_ledger_history(struct st_ledger *s);
 /* Within a read: the last batch of an ephemeral machine. With another engine, it is all zero. */
 struct st_git_job st_git_ledger_job(struct st_ledger *s, uint64_t machine);
+/* Within a read: the latest push of the jobs that have ended at this position or before. 0: none. */
+uint64_t st_git_ledger_jobs_pushed_ms(struct st_ledger *s, uint64_t position);
 
 #endif

@@ -2,6 +2,8 @@
 #include "engine/strong/ledger/ledger_programs.h"
 
 #include "base/util/text_scan.h"
+#include "engine/core/ephemeral.h"
+#include "engine/strong/ledger/git_ledger.h"
 #include "engine/strong/ledger/ledger_internal.h"
 #include "engine/strong/ledger/rewrite.h"
 #include "engine/strong/ledger/rewritten_entries.h"
@@ -54,7 +56,7 @@ static enum st_code find_start(struct st_ledger *s, uint64_t since_ms, uint64_t 
 
 struct request_search {
     struct st_ledger *s;
-    struct st_buf live_runs; /* numbers of the processes that hold leases */
+    struct st_buf live_runs; /* numbers of the processes that hold leases, or that run here */
     st_program_visit *visit;
     void *arg;
 };
@@ -67,8 +69,22 @@ static enum st_code note_live_run(void *arg, const struct st_lease *lease)
     return search->live_runs.failed ? ST_NO_MEMORY : ST_OK;
 }
 
+/* A worker lives on after its agent has ended the claim. Only its own machine can see that. */
+static int note_run_file(void *arg, const char *name)
+{
+    struct request_search *search = arg;
+    uint64_t run;
+    bool is_run = strlen(name) == 16 && st_parse_hex64(name, &run);
+    if (is_run && st_ledger_run_file(search->s, run) == ST_RUN_FILE_LOCKED)
+        st_buf_add(&search->live_runs, &run, sizeof run);
+    return 0;
+}
+
 static enum st_code find_live_runs(struct request_search *search)
 {
+    const struct st_env *env = search->s->env;
+    (void)env->list(env->ctx, search->s->run_dir, note_run_file, search);
+
     struct st_rules *rules = st_ledger_rules(search->s);
     enum st_code code = st_lease_each(rules, ST_LEASE_LOCK, note_live_run, search);
     return code == ST_OK ? st_claim_held_each(rules, ST_STR(""), note_live_run, search) : code;
@@ -104,8 +120,8 @@ static enum st_code visit_entry(void *arg, uint64_t position, const struct st_en
         job[strcspn(job, " ")] = '\0';
         request.time_ms = c.time_ms;
         request.is_current = st_tag_has_format(search->s, e);
-        request.holds_lease = c.kind == ST_CMD_LEASE_ACQUIRE && is_live(search, c.run);
-        if (request.holds_lease && c.lease == ST_LEASE_LOCK)
+        request.is_running = c.kind == ST_CMD_LEASE_ACQUIRE && is_live(search, c.run);
+        if (request.is_running && c.lease == ST_LEASE_LOCK)
             request.lock = c.key;
         return search->visit(search->arg, &request);
     }
@@ -126,7 +142,15 @@ enum st_code st_program_requests_each(struct st_ledger *s, uint64_t since_ms,
     return code;
 }
 
-/* --- running keys ----------------------------------------------------------------------------- */
+uint64_t st_dropped_jobs_seen_ms(struct st_ledger *s)
+{
+    struct st_chain base;
+    if (st_chain_base(s, &base) != ST_OK || base.position == 0)
+        return 0;
+    return st_git_ledger_jobs_pushed_ms(s, base.position);
+}
+
+/* --- running work ----------------------------------------------------------------------------- */
 
 struct running_search {
     struct st_ledger *s;
@@ -162,4 +186,26 @@ enum st_code st_running_key_find(struct st_ledger *s, char key[ST_KEY_SIZE_MAX +
     if (code != ST_OK)
         return code;
     return st_operation_each(rules, ST_OPERATION_EXECUTING, ST_STR(""), stop_at_running, &search);
+}
+
+static enum st_code stop_at_lease_of_job(void *arg, const struct st_lease *lease)
+{
+    const struct running_search *search = arg;
+    bool is_of_job = lease->held && st_machine_is_ephemeral(lease->machine);
+    if (!is_of_job || !st_ledger_lease_holds(search->s, lease))
+        return ST_OK;
+
+    (void)snprintf(search->key, ST_KEY_SIZE_MAX + 1, "%.*s", (int)lease->name.n, lease->name.p);
+    return ST_SCAN_STOP;
+}
+
+enum st_code st_job_lease_find(struct st_ledger *s, char name[ST_KEY_SIZE_MAX + 1])
+{
+    struct running_search search = {s, name};
+    struct st_rules *rules = st_ledger_rules(s);
+    name[0] = '\0';
+    enum st_code code = st_lease_each(rules, ST_LEASE_LOCK, stop_at_lease_of_job, &search);
+    if (code != ST_OK)
+        return code;
+    return st_claim_held_each(rules, ST_STR(""), stop_at_lease_of_job, &search);
 }

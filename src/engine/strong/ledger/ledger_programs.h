@@ -18,18 +18,22 @@ struct st_program_request {
     const char *job;  /* without its attempt; "": it names none */
     uint64_t time_ms;
     bool is_current;    /* its program has the format of this release */
-    bool holds_lease;   /* its process still runs, and has the lease that it asked for */
+    bool is_running;    /* it asks for a lease, and its process still runs */
     struct st_str lock; /* the name of that lease if it is a lock; else empty */
 };
 typedef enum st_code st_program_visit(void *arg, const struct st_program_request *request);
 
-/* These two work within a read. */
+/* These work within a read. */
 
 /* Visits the requests since that time, and maybe earlier ones, in the order of the ledger. */
 enum st_code st_program_requests_each(struct st_ledger *s, uint64_t since_ms,
                                       st_program_visit *visit, void *arg);
 /* Copies one key whose command may be running. "": there is none. */
 enum st_code st_running_key_find(struct st_ledger *s, char key[ST_KEY_SIZE_MAX + 1]);
+/* Copies the name of one lock or claim that a job holds. "": there is none. */
+enum st_code st_job_lease_find(struct st_ledger *s, char name[ST_KEY_SIZE_MAX + 1]);
+/* When a job has last pushed whose entries `archive --drop` has dropped. 0: there is none. */
+uint64_t st_dropped_jobs_seen_ms(struct st_ledger *s);
 
 /* --- for the other files of the ledger -------------------------------------------------------- */
 

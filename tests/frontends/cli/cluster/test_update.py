@@ -196,7 +196,7 @@ def a_machine_is_off_until_after_the_raise(site: Site) -> None:
 
     boot(laptop)
     add_note(laptop, "while behind")
-    wait_for("the request to upgrade", lambda: "newer Strata" in lock(laptop, "too old").out)
+    wait_for("the request to upgrade", lambda: "newer Strata" in lock(laptop, "too old").err)
     assert "too old" not in holders(box)
 
     update(laptop)
