@@ -7,6 +7,7 @@
 /* After the first time, this costs two looks at a file, unless it `checks_again`, as it must after a restore.
  * It fails only if a kept worktree's state stays unreadable although it may be written. `run` would take that
  * worktree for an unfinished one, and create it afresh. */
-enum st_code st_old_local_state_migrate(const char *state_dir, bool checks_again, struct st_fault *fault);
+enum st_code st_old_local_state_migrate(const char *state_dir, bool checks_again,
+                                        struct st_fault *fault);
 
 #endif

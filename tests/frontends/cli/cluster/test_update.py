@@ -54,7 +54,7 @@ def update(machine: Machine) -> None:
     old = status(machine)["service"]["cluster_pid"]
     install(machine, machine.site.home / "bin")
     wait_for("a new service", lambda: status(machine)["service"]["cluster_pid"] not in (None, old))
-    wait_for("its return", lambda: status(machine)["available"])
+    wait_for("its return", lambda: bool(status(machine)["available"]))
 
 
 def format_of(machine: Machine) -> int:
