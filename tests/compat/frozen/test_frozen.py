@@ -49,8 +49,8 @@ STORED = {
     "show": f"{TASK} data result reason commit comments.text {below('history', EVENT)}",
     "track": "files.file",
 }
-# 0.7.0 blamed merged JSON on the replica that had merged it, and a line that both had added on the later one.
-CORRECTED = {("0.7.0", "blame", name, field)
+# 0.7.0 and 0.8.0 blamed merged JSON on the replica that had merged it, and a line that both had added on the later one.
+CORRECTED = {(release, "blame", name, field) for release in ("0.7.0", "0.8.0")
              for name in ("state.json", "events.jsonl", "checks.md") for field in ("lines.time", "lines.replica")}
 
 
