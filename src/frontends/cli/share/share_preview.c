@@ -12,6 +12,7 @@
 #include "api/internal/front_sharing.h"
 #include "api/internal/ledger_home.h"
 #include "base/util/hash_map.h"
+#include "base/util/text_encoding.h"
 #include "base/util/text_scan.h"
 #include "engine/privacy/client_homes.h"
 #include "frontends/cli/common/git_call.h"
@@ -355,6 +356,27 @@ static bool has_only_shared_secrets(const struct share_survey *p,
     return are_shared;
 }
 
+/* An unreadable queue is not adopted. It would join as a plain file, and the shared text would replace it. */
+static void check_joining_queue(struct share *sh, const struct st_previewed_file *file)
+{
+    if (sh->s != NULL && st_path_is_in_whole_directory(sh->s, "./"))
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf store = st_buf_new();
+    struct st_text_form form;
+    size_t size = 0;
+    char *bytes = st_file_read(share_path_of(sh, file->path), file->size + 1, &size);
+    if (bytes == NULL)
+        return;
+
+    (void)st_text_to_utf8((struct st_str){bytes, size}, &form, &store);
+    free(bytes);
+    if (form.bad_line != 0)
+        (void)cli_refuse(sh->c, STRATA_INVALID,
+                         "nothing was changed; fix that, and run `strata share` again",
+                         "line %zu of %s %s", form.bad_line, file->path, st_text_problem(&form));
+}
+
 static void compare_file(void *arg, const struct st_previewed_file *file)
 {
     struct share_survey *p = arg;
@@ -369,11 +391,15 @@ static void compare_file(void *arg, const struct st_previewed_file *file)
     }
 
     bool is_queue = is_queue_place(file->path);
+    bool is_shared_queue = is_queue && (is_there || json_object_get(p->queues, file->path) != NULL);
     if (is_queue)
         (void)json_object_set_new(p->queues, file->path, json_true());
     struct st_shared_past past = past_of(p, file);
     if (is_there && past.has_text)
         return;
+
+    if (is_shared_queue)
+        check_joining_queue(p->sh, file);
 
     /* A queue and a file that is tracked already are merged as usual. */
     bool is_joining = !is_queue && json_object_get(p->tracked, file->path) == NULL;
@@ -395,9 +421,8 @@ static bool would_stay(struct share_survey *p, const char *path)
 static void add_arrivals(struct share_survey *p)
 {
     for (const char *const *place = queue_places; *place != NULL; place++) {
-        bool is_there = json_object_get(p->theirs, *place) != NULL;
-        bool is_queue = is_there || json_object_get(p->queues, *place) != NULL;
-        if (!is_queue || would_stay(p, *place))
+        /* A plain file of the others has no tasks that could fill a queue, so it arrives as it is. */
+        if (json_object_get(p->queues, *place) == NULL || would_stay(p, *place))
             continue;
 
         (void)cli_append(p->sh->queues, json_string(*place));
@@ -490,7 +515,7 @@ static int read_folder(struct share_survey *p)
                                          .link_count = json_object_size(sh->links)};
     strata_error error;
     int code = st_track_preview(&request, &error);
-    return code == STRATA_OK ? 0 : cli_fail_with(sh->c, code, &error);
+    return code == STRATA_OK ? sh->c->status : cli_fail_with(sh->c, code, &error);
 }
 
 static void compare_projects(struct share_survey *p)

@@ -561,6 +561,33 @@ pull_from_web() { # pull_from_web FOLDER SCRIPT
     hasnt "$(strata -C b health | sed -n 1p)" healthy
 }
 
+@test "a queue in a code page arrives byte for byte, and replaces no other such queue" {
+    put a/QUEUE.md '# Queue' $'- [ ] \xf8eka'
+    create
+    put b/QUEUE.md '# Queue' $'- [ ] \x9eaba'
+    try 2 -C b share "$HUB" --yes --name b
+    has "$stderr" "line 2 of QUEUE.md"
+    mv b/QUEUE.md own
+    printf '# Queue\n- [ ] \x9eaba\n' | cmp - own
+
+    join
+    cmp a/QUEUE.md b/QUEUE.md
+}
+
+@test "a joining queue in a code page keeps its lines, and is adopted once it is converted" {
+    put a/QUEUE.md '# Queue' $'- [ ] \xf8eka'
+    create
+    put a/QUEUE.md '# Queue' '- [ ] řeka'
+    syncs a
+    create
+    put b/QUEUE.md '# Queue' $'- [ ] \x9eaba'
+    try 2 -C b share "$HUB" --yes --name b
+    iconv -f CP1250 -t UTF-8 b/QUEUE.md >converted
+    mv converted b/QUEUE.md
+    join
+    same "$(tasks_of b)" "řeka ready, žaba ready"
+}
+
 @test "a commit of the queue in a code page takes effect with the commit that converts it" {
     share_with_commits '- [ ] rent' '- [ ] call'
     git clone -q -b "$(git -C a branch --show-current)" "$HUB" web
