@@ -210,7 +210,7 @@ int audit_parse(struct audit_file *f, struct st_str bytes)
     struct st_str text = st_text_decode(bytes, &form, &store);
     im->line = form.bad_line;
     if (form.bad_line != 0)
-        return import_fail(im, STRATA_INVALID, IMPORT_NOT_TEXT);
+        return import_fail(im, STRATA_INVALID, "this line %s", st_text_problem(&form));
     if (import_allocated(im, !store.failed))
         import_records(im, text, read_event);
     im->line = 0;

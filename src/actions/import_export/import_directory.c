@@ -80,7 +80,7 @@ static void read_file(struct import *im, const char *path, import_visit_file *vi
         struct st_str text = st_text_decode((struct st_str){bytes, n}, &form, &store);
         im->line = form.bad_line;
         if (form.bad_line != 0)
-            import_fail(im, STRATA_INVALID, IMPORT_NOT_TEXT);
+            import_fail(im, STRATA_INVALID, "this line %s", st_text_problem(&form));
         else if (import_allocated(im, !store.failed))
             visit(im, text, arg);
     }

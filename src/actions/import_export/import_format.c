@@ -251,7 +251,7 @@ int import_parse(struct import *im, enum import_format format, const char *bytes
     im->line = form.bad_line;
     /* The other parsers find such lines themselves, and can skip them. */
     if (form.bad_line != 0 && (markdown || format == IMPORT_BACKLOG || !im->skip_broken))
-        return import_fail(im, STRATA_INVALID, IMPORT_NOT_TEXT);
+        return import_fail(im, STRATA_INVALID, "this line %s", st_text_problem(&form));
     if (import_allocated(im, !store.failed))
         formats[format].parse(im, text.p, text.n);
     for (size_t i = 0; markdown && i < im->task_count; i++) {

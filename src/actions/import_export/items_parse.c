@@ -356,7 +356,7 @@ int items_parse(struct items *items, const char *entity, struct st_str bytes)
     struct st_str text = st_text_decode(bytes, &form, &store);
     im->line = form.bad_line;
     if (form.bad_line != 0 && !im->skip_broken)
-        return import_fail(im, STRATA_INVALID, IMPORT_NOT_TEXT);
+        return import_fail(im, STRATA_INVALID, "this line %s", st_text_problem(&form));
     im->line = 0;
     if (import_allocated(im, !store.failed))
         import_records(im, text, read_record);

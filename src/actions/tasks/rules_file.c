@@ -51,8 +51,8 @@ static const char *read_text(struct action_call *call, struct rules_file *file)
     struct st_str text = st_text_decode(st_buf_str(&bytes), &form, &store);
     out_need_memory(!store.failed);
     if (form.bad_line != 0)
-        return action_format(call, ST_RULES_FILE ", line %zu: this " ST_TEXT_UNREADABLE,
-                             form.bad_line);
+        return action_format(call, ST_RULES_FILE ", line %zu: this %s", form.bad_line,
+                             st_text_problem(&form));
     if (text.n > ST_RULES_FILE_SIZE_MAX)
         return action_format(call, ST_RULES_FILE " has more than %d bytes", ST_RULES_FILE_SIZE_MAX);
 

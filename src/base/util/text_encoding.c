@@ -64,13 +64,54 @@ static size_t first_bad_line(struct st_str text)
     return line;
 }
 
+static bool has_line_that_needs_utf8(struct st_str text)
+{
+    char ending = has(text, '\n') ? '\n' : '\r';
+    while (text.n > 0) {
+        struct st_str line = st_take_until(&text, ending);
+        bool is_ascii = true;
+        for (size_t i = 0; i < line.n; i++)
+            is_ascii &= (uint8_t)line.p[i] < 0x80;
+        if (!is_ascii && is_utf8_text(line))
+            return true;
+    }
+    return false;
+}
+
+/*
+ * The size of what a shell's `>>` has put behind a text in UTF-16, where it would pass for CJK letters.
+ * It has no NUL, and ends with the byte LF. So does a last word without a line ending, in two cases.
+ * In UTF-16LE it is Gurmukhi or Gujarati, where every other byte is LF. In UTF-16BE it may be CJK,
+ * whose bytes are hardly ever UTF-8 with a space.
+ */
+static size_t appended_size(struct st_str bytes)
+{
+    size_t start = bytes.n;
+    while (start >= 4 && bytes.p[start - 1] != '\0' && bytes.p[start - 2] != '\0')
+        start -= 2;
+
+    struct st_str tail = st_text_from(bytes, start);
+    bool is_big_endian = bytes.p[0] != '\xff';
+    bool may_be_cjk = is_big_endian && !(st_utf8_valid(tail) && has(tail, ' '));
+    if (bytes.p[bytes.n - 1] != '\n' || may_be_cjk)
+        return 0;
+
+    for (struct st_str rest = tail; rest.n > 0;)
+        if (st_take_until(&rest, '\n').n >= 4)
+            return tail.n;
+    return 0;
+}
+
 static struct st_str transcode(struct st_str bytes, struct st_text_form *form, struct st_buf *store)
 {
     const char *encoding = encoding_by_mark(bytes);
-    bool is_whole = encoding == NULL || convert(bytes, encoding, "UTF-8", store);
+    struct st_str own = {bytes.p, bytes.n - (encoding != NULL ? appended_size(bytes) : 0)};
+    bool is_whole = encoding == NULL || convert(own, encoding, "UTF-8", store);
     struct st_str text = encoding == NULL ? bytes : st_buf_str(store);
-    if (!is_whole || !is_utf8_text(text)) {
+    if (!is_whole || own.n < bytes.n || !is_utf8_text(text)) {
         form->bad_line = first_bad_line(text);
+        form->is_mixed = encoding != NULL || st_text_starts(text, ST_UTF8_MARK) ||
+                         has_line_that_needs_utf8(text);
         return bytes;
     }
 
@@ -125,6 +166,13 @@ static struct st_str end_with_lf(struct st_str text, const struct st_text_form *
 struct st_str st_text_decode(struct st_str bytes, struct st_text_form *form, struct st_buf *store)
 {
     return end_with_lf(st_text_to_utf8(bytes, form, store), form, store);
+}
+
+const char *st_text_problem(const struct st_text_form *form)
+{
+    return form->is_mixed ? "is not text in the encoding of the other lines; retype only that "
+                            "line, and do not convert the whole file"
+                          : ST_TEXT_UNREADABLE;
 }
 
 /* --- writing ---------------------------------------------------------------------------------- */

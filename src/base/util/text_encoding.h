@@ -28,7 +28,11 @@ struct st_text_form {
     /* Of an unreadable text: the first line that has a wrong byte or a NUL; from 1. Else 0. The
      * functions treat such a text as UTF-8, so that its bytes pass through unchanged. */
     size_t bad_line;
+    bool is_mixed; /* it is unreadable, and a conversion would garble its other lines */
 };
+
+/* Of an unreadable text: ST_TEXT_UNREADABLE, or its counterpart for a mixed text. */
+const char *st_text_problem(const struct st_text_form *form);
 
 /*
  * Returns the bytes as plain text, and finds their form. The result points into `bytes` if they

@@ -99,8 +99,9 @@ static int refuse_unknown_format(struct transfer *t, const char *bytes, size_t n
     struct st_text_form form;
     (void)st_text_to_utf8((struct st_str){bytes, n}, &form, &store);
     if (form.bad_line != 0)
-        return cli_error(t->c, STRATA_INVALID, "nothing was written", "%s: " IMPORT_NOT_TEXT,
-                         cli_import_place(t->c, t->file, NULL, form.bad_line));
+        return cli_error(t->c, STRATA_INVALID, "nothing was written", "%s: this line %s",
+                         cli_import_place(t->c, t->file, NULL, form.bad_line),
+                         st_text_problem(&form));
 
     return cli_error(t->c, STRATA_INVALID,
                      "nothing was written; `strata help import` describes the formats, and "

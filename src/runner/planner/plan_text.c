@@ -71,7 +71,7 @@ const char *plan_read_text(struct plan *p, struct st_str bytes)
     struct st_str text = st_text_decode(bytes, &form, &store);
     out_need_memory(!store.failed);
     if (form.bad_line != 0)
-        return plan_format(p, "line %zu " ST_TEXT_UNREADABLE, form.bad_line);
+        return plan_format(p, "line %zu %s", form.bad_line, st_text_problem(&form));
 
     text = without_controls(p, text);
     p->text = text;

@@ -117,7 +117,7 @@ refused() { # refused NAME CONTENT MESSAGE [OPTION...]
     refused a.csv 'entity,attribute,value,\na,b,1,5\n' 'a.csv, line 2.*double quotes.*--skip-broken'
     refused a.csv 'entity,attribute,value\n#12,b,c\n' 'a.csv, line 2.*another name'
     refused a.csv 'entity;attribute;value;kind\nn;;1.000;counter\n' 'line 2.*whole number'
-    refused a.csv 'entity,attribute,value\na,b,\xc3\xa4\na,c,\xe4\n' 'line 3.*save the file as UTF-8'
+    refused a.csv 'entity,attribute,value\na,b,\xc3\xa4\na,c,\xe4\n' 'line 3.*retype only that line'
     refused a.json '{"id":"a","title":"b"}' 'line 1.*this is a beads file: use --format beads' --format jsonl
     refused a.json '[\n{"id":"a","title":"b"},\n{"id":"c"}]' 'a.json, line 3.*needs "id" and "title"'
     refused a.json '[\n{"id":"a","title":"b"},\n' 'cut short'

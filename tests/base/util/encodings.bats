@@ -110,7 +110,7 @@ titles() {
     printf '%s\n' žába b c >ours
     printf '%s\n' a b řeka | iconv -f UTF-8 -t CP1250 >theirs
     try 1 merge-driver base ours theirs 7 notes.md
-    has "$stderr" "notes.md: line 3 of theirs"
+    has "$stderr" "notes.md: line 3 is not text in the encoding of the other lines"
     printf 'žába\nb\n\xf8eka\n' | cmp - ours
 
     printf '%s\n' x b c | iconv -f UTF-8 -t UTF-16 | tee before >ours
@@ -129,4 +129,50 @@ titles() {
     try 1 merge-driver base ours theirs 7 a.jsonl
     has "$stderr" "a.jsonl: line 1 of ours"
     cmp before ours
+}
+
+@test "a merge succeeds if one side has converted the file" {
+    printf '\xf8eka\na\nb\n' | tee base >theirs
+    echo c >>theirs
+    printf '%s\n' řeka a b >ours
+    try 0 merge-driver base ours theirs 7 notes.md
+    printf '%s\n' řeka a b c | cmp - ours
+}
+
+@test "a record in a code page that both sides have changed is a conflict" {
+    for side in base ours theirs; do
+        printf '{"id":"a","town":"\xf8eka","by":"%s"}\n' $side >$side
+    done
+    try 1 merge-driver base ours theirs 7 a.jsonl
+    same "$(grep -ac '^<<<<<<<' ours)" 1
+}
+
+@test "a line that a shell appends to a queue in UTF-16 is named, and stays" {
+    echo '- [ ] first' | iconv -f UTF-8 -t UTF-16 >QUEUE.md
+    strata view add queue --adopt
+    echo '- [ ] appended by an agent!' >>QUEUE.md
+    cp QUEUE.md before
+    same "$(titles)" first
+    has "$(strata pending)" "retype only that line"
+    cmp before QUEUE.md
+    try 2 import before --format queue
+    has "$stderr" "before, line 3"
+}
+
+@test "nobody is told to convert a file that has other lines in UTF-8" {
+    echo '- [ ] žába' >QUEUE.md
+    strata view add queue --adopt
+    printf -- '- [ ] \xf8eka\n' >>QUEUE.md
+    has "$(strata pending)" "retype only that line"
+    try 2 import QUEUE.md
+    has "$stderr" "retype only that line"
+    hasnt "$stderr" "save the file"
+}
+
+@test "a tree of items in a code page is refused with its file and line" {
+    mkdir -p life/people/ann
+    printf '[{"id":"a",\n"fact":"\xf8eka"}]\n' >life/people/ann/items.json
+    try 2 import life
+    has "$stderr" "life/people/ann/items.json, line 2"
+    has "$stderr" "save the file as UTF-8"
 }

@@ -52,10 +52,21 @@ static void any_other_text_keeps_its_bytes_and_has_a_bad_line(void **state)
         {BYTES("\xff\xfex\0\n\0y"), 2},                   /* cut within a character */
         {BYTES("\xff\xfex\0\n\0\n\0\x00\xdey\0\n\0"), 3}, /* half of a surrogate pair */
         {BYTES("\xff\xfex\0\n\0\0\0\n\0"), 2},            /* a NUL */
+        {BYTES("\xff\xfex\0\n\0- [ ] tasks\n"), 2},       /* appended by a shell */
+        {BYTES("\xff\xfex\0- [ ] task\n\n"), 1},          /* the same, to an open line */
+        {BYTES("\xfe\xff\0x\0\n- [ ] tasks\n"), 2},
     };
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
         assert_comes_back(cases[i].file, ST_STR(""), cases[i].bad_line);
+}
+
+static void a_last_letter_may_end_with_the_byte_of_a_line_feed(void **state)
+{
+    (void)state;
+    assert_comes_back(ST_STR("\xfe\xff\0\n\x66\x0e\x59\x29\x66\x5a\x4e\n"), ST_STR("\n明天晚上\n"),
+                      0);
+    assert_comes_back(ST_STR("\xff\xfe\n\0\x2a\n\x3e\n\x20\n"), ST_STR("\nਪਾਠ\n"), 0);
 }
 
 static void a_long_text_is_converted_whole(void **state)
@@ -75,6 +86,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_mark_names_the_encoding),
         cmocka_unit_test(any_other_text_keeps_its_bytes_and_has_a_bad_line),
+        cmocka_unit_test(a_last_letter_may_end_with_the_byte_of_a_line_feed),
         cmocka_unit_test(a_long_text_is_converted_whole),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -55,8 +55,8 @@ static int rewrite(strata *s, struct st_str bytes, const struct st_file_entry *e
     struct st_text_form form;
     struct st_str text = st_text_decode(bytes, &form, &store);
     if (adopting && form.bad_line != 0)
-        return st_lib_fail(s, ST_INVALID, "line %zu of %s " ST_TEXT_UNREADABLE, form.bad_line,
-                           e->path);
+        return st_lib_fail(s, ST_INVALID, "line %zu of %s %s", form.bad_line, e->path,
+                           st_text_problem(&form));
 
     if (strcmp(e->view.name, ST_ADOPTED_HEARTBEAT) == 0)
         st_buf_add_str(&changed, text);

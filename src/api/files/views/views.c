@@ -403,8 +403,8 @@ static bool has_run_of_zeros(struct st_str text)
 
 static int refuse_unreadable(struct job *j)
 {
-    return st_lib_fail(j->s, ST_INVALID, "line %zu of %s " ST_TEXT_UNREADABLE, j->form.bad_line,
-                       j->e->path);
+    return st_lib_fail(j->s, ST_INVALID, "line %zu of %s %s", j->form.bad_line, j->e->path,
+                       st_text_problem(&j->form));
 }
 
 /* A text that is unreadable or has a secret stays in the file. If it was displaced from there, it goes back. */

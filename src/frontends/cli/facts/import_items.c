@@ -7,6 +7,7 @@
 #include "actions/import_export/items.h"
 #include "base/os/file_io.h"
 #include "frontends/cli/common/shared_tasks.h"
+#include "frontends/cli/import_tasks.h"
 
 #include <stdlib.h>
 
@@ -100,6 +101,12 @@ bool import_is_items(const char *path)
     ST_AUTO(import_release) struct import trial = {.skip_broken = true};
     bool found = false;
     (void)import_each_file(&trial, path, ITEMS_FILE, recognise_file, &found);
+
+    /* The walk skips a file in another encoding, but the import has to name it. */
+    for (size_t i = 0; !found && i < trial.unread_count && i < TASK_UNREAD_MAX; i++) {
+        const char *file = trial.unread[i].file;
+        found = is_graph_file(file) && has_items(st_path_in(path, "%s", file).text);
+    }
     return found;
 }
 
@@ -221,7 +228,7 @@ static int read_tree(struct graph_import *g, const char *root)
     struct import *im = &g->items.im;
     if (import_each_file(im, root, ITEMS_FILE, list_file, g) != STRATA_OK)
         return cli_error(g->c, im->code, HINT_FIX_AND_RETRY, "%s: %s",
-                         im->file != NULL ? path_in_tree(g->c, im->file) : root, im->error);
+                         cli_import_place(g->c, root, im->file, im->error_line), im->error);
 
     im->note_count = 0; /* reading a file repeats its notes */
     tell_reading(g, root);

@@ -270,28 +270,30 @@ static bool can_merge_lines(const struct driver *d)
            (has_lines_of_bytes(d, ST_JSONL_OURS) && has_lines_of_bytes(d, ST_JSONL_THEIRS));
 }
 
-/* ASCII fits into any code page, but other UTF-8 does not. */
-static bool needs_utf8(const struct driver *d, enum st_jsonl_side side)
+/* Reports it if the merge has brought two encodings together. Only an operator can correct that. */
+static bool report_mixture(const struct driver *d, struct st_str result)
 {
-    const struct st_buf *bytes = &d->bytes[side];
-    for (size_t i = 0; d->forms[side].bad_line == 0 && i < bytes->n; i++)
-        if ((unsigned char)bytes->p[i] >= 0x80)
-            return true;
-    return false;
+    ST_AUTO(st_buf_release) struct st_buf store = st_buf_new();
+    struct st_text_form form;
+    (void)st_text_to_utf8(result, &form, &store);
+    if (!form.is_mixed || d->forms[ST_JSONL_OURS].is_mixed || d->forms[ST_JSONL_THEIRS].is_mixed)
+        return false;
+
+    (void)cli_error(d->c, STRATA_INVALID,
+                    "the merged file has lines in two encodings; correct them, and run `git add`",
+                    "%s: line %zu %s", d->path, form.bad_line, st_text_problem(&form));
+    return true;
 }
 
-static bool mixes_encodings(const struct driver *d)
-{
-    return has_unreadable_side(d) &&
-           (needs_utf8(d, ST_JSONL_OURS) || needs_utf8(d, ST_JSONL_THEIRS));
-}
-
-static int report_unreadable(const struct driver *d, const char *hint)
+static int report_unreadable(const struct driver *d)
 {
     bool is_ours = d->forms[ST_JSONL_OURS].bad_line != 0;
     enum st_jsonl_side side = is_ours ? ST_JSONL_OURS : ST_JSONL_THEIRS;
-    (void)cli_error(d->c, STRATA_INVALID, hint, "%s: line %zu of %s " ST_TEXT_UNREADABLE, d->path,
-                    d->forms[side].bad_line, side_names[side]);
+    (void)cli_error(d->c, STRATA_INVALID,
+                    "the file was not changed, so it lacks their edits; correct the file on that "
+                    "side, and merge again",
+                    "%s: line %zu of %s %s", d->path, d->forms[side].bad_line, side_names[side],
+                    st_text_problem(&d->forms[side]));
     return 1;
 }
 
@@ -324,13 +326,9 @@ static int write_out(struct driver *d, const char *format, bool merged)
     if (d->out.failed || encoded.failed)
         return out_of_memory(d->c);
 
-    /* Only an operator can convert the lines of one side. Until then, the file has those of both. */
-    bool is_mixed = mixes_encodings(d);
-    if (is_mixed)
-        (void)report_unreadable(
-            d, "the merged file has lines in two encodings; correct them, and run `git add`");
-    return replace(d, st_buf_str(same ? &d->bytes[ST_JSONL_OURS] : &encoded), format,
-                   merged && !is_mixed);
+    struct st_str result = st_buf_str(same ? &d->bytes[ST_JSONL_OURS] : &encoded);
+    bool is_mixed = report_mixture(d, result);
+    return replace(d, result, format, merged && !is_mixed);
 }
 
 /* --- merging ---------------------------------------------------------------------------------- */
@@ -411,13 +409,17 @@ static void visit_view_overlap(void *arg, size_t line, const char *base, size_t 
                   (struct st_str){theirs, theirs_size});
 }
 
-static bool has_view(const struct driver *d)
+/* A queue is merged by its tasks, so it must be readable. A block is merged by its lines. */
+static bool can_merge_as_view(const struct driver *d)
 {
+    if (st_queue_has_marker(d->text[ST_JSONL_OURS]) ||
+        st_queue_has_marker(d->text[ST_JSONL_THEIRS]))
+        return !has_unreadable_side(d);
+
     for (enum st_jsonl_side s = ST_JSONL_BASE; s < ST_JSONL_SIDES; s++)
         if (strata_has_view(d->text[s].p, d->text[s].n))
-            return true;
-    return st_queue_has_marker(d->text[ST_JSONL_OURS]) ||
-           st_queue_has_marker(d->text[ST_JSONL_THEIRS]);
+            return can_merge_lines(d);
+    return false;
 }
 
 static int merge_view(struct driver *d, strata *s)
@@ -490,8 +492,8 @@ static bool merge_by_state(struct driver *d, int *status)
     d->may_have_secret = code == STRATA_DENIED;
     d->stays_local |= d->may_have_secret;
     bool tracked = code == STRATA_OK; /* such a file has the form that all copies share */
-    if (!tracked && !has_unreadable_side(d) && has_view(d))
-        code = merge_view(d, s);
+    if (!tracked && can_merge_as_view(d))
+        code = merge_view(d, has_unreadable_side(d) ? NULL : s); /* the state lacks its edits */
     for (const char *notice; s != NULL && (notice = strata_next_notice(s)) != NULL;)
         cli_note(d->c, "%s", notice);
     strata_close(s);
@@ -566,8 +568,7 @@ static int merge_text(struct driver *d)
     }
 
     if (!can_merge_lines(d))
-        return report_unreadable(d, "the file was not changed, so it lacks their edits; convert "
-                                    "the file on that side, and merge again");
+        return report_unreadable(d);
 
     if (d->only_additions && merge_additions(d))
         return write_out(d, "text", true);
@@ -590,9 +591,22 @@ static int merge_text(struct driver *d)
     return write_out(d, "text", conflicts == 0);
 }
 
+/* The id of such a record is unknown, so a merge by records would keep each version of it. */
+static bool has_unreadable_record(const struct driver *d, enum st_jsonl_side side)
+{
+    for (struct st_str rest = d->text[side]; d->forms[side].bad_line != 0 && rest.n > 0;) {
+        struct st_str line = st_line_trimmed(st_take_until(&rest, '\n'));
+        if (st_text_starts(line, "{") && !st_utf8_valid(line))
+            return true;
+    }
+    return false;
+}
+
 static bool is_jsonl(const struct driver *d)
 {
     if (has_lfs_pointer(d) || !can_merge_lines(d))
+        return false;
+    if (has_unreadable_record(d, ST_JSONL_OURS) || has_unreadable_record(d, ST_JSONL_THEIRS))
         return false;
     if (out_ends_with(d->path, ".jsonl") || out_ends_with(d->path, ".ndjson"))
         return true;
