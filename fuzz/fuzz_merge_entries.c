@@ -2,7 +2,7 @@
  * fuzz_merge_entries.c - a digit for the format, then the base and both sides of a merge, with a byte
  * 0x1e between them.
  *
- * A reader covers each byte of its text once. If only one side has changed, that side is the result.
+ * The texts are merged by each number of the rules, and as those of independent sides. A reader covers each byte of its text once. If only one side has changed, that side is the result.
  * If the texts are valid and have no key twice, the same holds for the result. jansson judges JSON.
  */
 #include "engine/entries/text_merge.h"
@@ -68,6 +68,18 @@ static struct st_buf take_text(struct st_str *rest)
     return text;
 }
 
+static void check_merge(struct st_merge_input input, bool are_sound)
+{
+    ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
+    ST_ASSERT(!merged.failed);
+    ST_ASSERT(is_sound(input.format, merged.text) || !are_sound);
+    ST_ASSERT(merged.rejection == NULL || merged.conflict_count == 1);
+
+    input.proposal = ST_STR("");
+    check_one_change(input, ST_A, ST_B);
+    check_one_change(input, ST_B, ST_A);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n)
 {
     if (n == 0 || bytes[0] < '0' || bytes[0] > '0' + ST_FORMAT_CSV)
@@ -88,13 +100,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n)
     bool are_sound = is_sound(input.format, input.texts[ST_BASE]) || base.n == 0;
     are_sound = is_sound(input.format, input.texts[ST_A]) && are_sound;
     are_sound = is_sound(input.format, input.texts[ST_B]) && are_sound;
-    ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
-    ST_ASSERT(!merged.failed);
-    ST_ASSERT(is_sound(input.format, merged.text) || !are_sound);
-    ST_ASSERT(merged.rejection == NULL || merged.conflict_count == 1);
-
-    input.proposal = ST_STR("");
-    check_one_change(input, ST_A, ST_B);
-    check_one_change(input, ST_B, ST_A);
+    check_merge(input, are_sound);
+    input.rules = ST_RULES_CURRENT;
+    check_merge(input, are_sound);
+    input.are_independent = true;
+    check_merge(input, are_sound);
     return 0;
 }

@@ -159,9 +159,11 @@ static void offer_version(struct found_case *c, const json_t *item, size_t numbe
     bool is_merged = c->kind == CASE_OVERLAP && overlap_is_merged_text(agent);
 
     char label[256];
-    if (is_merged || asks_about_heading(c))
+    if (is_merged && !is_in_file)
+        (void)snprintf(label, sizeof label, "%zu) with both changes", number);
+    else if (is_merged || asks_about_heading(c))
         (void)snprintf(label, sizeof label, "%zu) as %s", number,
-                       is_merged || is_in_file ? "merged" : "written");
+                       is_in_file ? "merged" : "written");
     else
         (void)snprintf(label, sizeof label, "%zu) %s%s", number,
                        out_author_on(out_author(item), out_json_get(item, "replica")).text,
@@ -169,7 +171,7 @@ static void offer_version(struct found_case *c, const json_t *item, size_t numbe
 
     const char *value = out_json_get(item, "value");
     case_show(c, label, value[0] != '\0' ? value : "(nothing)");
-    offer_number(c, number, is_merged ? "Keep the file as it is merged now" : NULL);
+    offer_number(c, number, is_merged && is_in_file ? "Keep the file as it is merged now" : NULL);
 }
 
 static const char *meanwhile_of(enum case_kind kind)

@@ -2,7 +2,8 @@
  * additions.c - places what the sides have added, or reordered. See merging.h.
  *
  * Data is known by its key or value, so what both sides add to it appears once. Prose gets its meaning
- * from its neighbours, so each side's lines stay whole, even if they repeat the other's.
+ * from its neighbours, so each side's lines stay whole, even if they repeat the other's. If one side's lines
+ * are the start of the other's, they appear once, unless repeats.c finds that they were appended twice.
  */
 #include "engine/entries/merging.h"
 
@@ -211,6 +212,52 @@ static void place_lines(struct st_merging *m, struct st_placed *parent, struct a
         set_lead(m, second->side, joined, first->after);
 }
 
+/* Only an entry without a name can happen twice. One that both sides have moved here is still one. */
+static bool is_single(const struct st_merging *m, int side, const struct st_node *node)
+{
+    const struct st_fate *fate = st_fate_of(m, side, node);
+    bool is_old = fate->match[ST_BASE] != NULL || fate->moved[ST_BASE] != NULL;
+    return is_old || node->is_frame || st_node_has_key(node);
+}
+
+/* Places the next node of both additions once. Below a new frame, the entries of both sides stay. */
+static void place_single(struct st_merging *m, struct st_placed *parent, struct added_lines *x,
+                         struct added_lines *longer)
+{
+    struct st_fate *fate = st_fate_of(m, x->side, x->rest.first);
+    struct st_fate *other = st_fate_of(m, longer->side, longer->rest.first);
+    bool are_new = fate->match[ST_BASE] == NULL && other->match[ST_BASE] == NULL;
+    if (are_new && x->rest.first->is_frame && longer->rest.first->is_frame) {
+        fate->match[longer->side] = longer->rest.first;
+        other->match[x->side] = x->rest.first;
+    }
+
+    place_next(m, parent, longer);
+    if (are_new)
+        x->rest = (struct st_siblings){x->rest.first->next, x->rest.count - 1};
+    else
+        place_next(m, parent, x);
+}
+
+/* One addition is the start of a longer one. Places both up to their last single entry. */
+static void place_common_start(struct st_merging *m, struct st_placed *parent,
+                               struct added_lines *x, struct added_lines *longer)
+{
+    size_t count = 0; /* of the entries since the last single one */
+    for (const struct st_node *node = x->rest.first;
+         count < x->rest.count && count < longer->rest.count; node = node->next) {
+        if (!is_single(m, x->side, node)) {
+            count++;
+            continue;
+        }
+        for (size_t i = 0; i < count; i++)
+            place_next(m, parent, x);
+        for (; count > 0; count--)
+            place_next(m, parent, longer);
+        place_single(m, parent, x, longer);
+    }
+}
+
 /* Whether the base has a separator at this place. */
 static bool is_separated_in_base(const struct st_merging *m, const struct st_placed *parent,
                                  const struct st_node *next)
@@ -221,20 +268,10 @@ static bool is_separated_in_base(const struct st_merging *m, const struct st_pla
     return old != NULL && st_has_separator(gap_behind(&m->trees[ST_BASE], old));
 }
 
-void st_place_additions(struct st_merging *m, struct st_placed *parent,
-                        const struct st_siblings added[ST_TEXT_COUNT], const struct st_node *next)
+static void place_both(struct st_merging *m, struct st_placed *parent, struct added_lines a,
+                       struct added_lines b, const struct st_node *next)
 {
-    struct added_lines a = {.side = ST_A, .rest = added[ST_A]};
-    struct added_lines b = {.side = ST_B, .rest = added[ST_B]};
     bool are_lines = parent->nodes[parent->side]->holds == ST_HOLDS_LINES;
-    if (a.rest.count > 0 && b.rest.count > 0) {
-        a = addition_of(m, ST_A, a.rest);
-        b = addition_of(m, ST_B, b.rest);
-        if (is_start_of(&a, &b))
-            a.rest.count = 0;
-        else if (is_start_of(&b, &a))
-            b.rest.count = 0;
-    }
     if (!are_lines || a.rest.count == 0 || b.rest.count == 0) {
         /* A comment is about the entry below it. */
         bool ends_with_comment = !are_lines && a.last != NULL && a.last->kind == ST_NODE_LINE;
@@ -249,4 +286,31 @@ void st_place_additions(struct st_merging *m, struct st_placed *parent,
     struct added_lines *first = is_b_first ? &b : &a;
     struct added_lines *second = is_b_first ? &a : &b;
     place_lines(m, parent, first, second, is_separated_in_base(m, parent, next));
+}
+
+void st_place_additions(struct st_merging *m, struct st_placed *parent,
+                        const struct st_siblings added[ST_TEXT_COUNT],
+                        const struct st_node *previous, const struct st_node *next)
+{
+    struct added_lines a = {.side = ST_A, .rest = added[ST_A]};
+    struct added_lines b = {.side = ST_B, .rest = added[ST_B]};
+    struct added_lines *start = NULL; /* the addition with which the other begins */
+    if (a.rest.count > 0 && b.rest.count > 0) {
+        a = addition_of(m, ST_A, a.rest);
+        b = addition_of(m, ST_B, b.rest);
+        if (is_start_of(&a, &b))
+            start = &a;
+        else if (is_start_of(&b, &a))
+            start = &b;
+    }
+
+    bool are_lines = parent->nodes[parent->side]->holds == ST_HOLDS_LINES;
+    if (start != NULL && are_lines && st_is_appended_twice(m, start->whole, previous, next))
+        place_common_start(m, parent, start, start == &a ? &b : &a);
+    else if (start != NULL)
+        start->rest.count = 0;
+
+    place_both(m, parent, a, b, next);
+    if (start == NULL || !m->input->are_independent)
+        st_find_rivals(m, added, previous, next);
 }

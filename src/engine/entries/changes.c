@@ -28,6 +28,7 @@ struct guessing {
     struct st_nodes old, new;
     size_t *slot_of; /* for each new node */
     struct st_changes changes;
+    bool is_set;
 };
 
 static struct free_entries part_of(struct free_entries all, size_t from, size_t to)
@@ -128,7 +129,7 @@ static void fill_gap(struct guessing *g, struct child_gap gap)
 
     bool has_both = gap.old_from < gap.old_to && gap.new_from < gap.new_to;
     const enum st_node_kind kinds[] = {ST_NODE_LINE, ST_NODE_HEADING, ST_NODE_ELEMENT};
-    for (size_t k = 0; has_both && k < sizeof kinds / sizeof *kinds; k++)
+    for (size_t k = 0; has_both && !g->is_set && k < sizeof kinds / sizeof *kinds; k++)
         pair_entries(g, list_free(g, ST_BASE, gap.old_from, gap.old_to, kinds[k]),
                      list_free(g, g->side, gap.new_from, gap.new_to, kinds[k]));
 
@@ -149,7 +150,7 @@ static void fill_gap(struct guessing *g, struct child_gap gap)
 struct st_changes st_changes_of(struct st_merging *m, int side, struct st_nodes old,
                                 const struct st_node *parent)
 {
-    struct guessing g = {m, side, old, st_children_of(m, parent), NULL, {0}};
+    struct guessing g = {m, side, old, st_children_of(m, parent), .is_set = parent->is_set};
     g.slot_of = st_merging_take(m, g.new.count, sizeof *g.slot_of);
     g.changes.slots = st_merging_take(m, 2 * old.count + 1, sizeof *g.changes.slots);
     g.changes.replaced_end = st_merging_take(m, old.count, sizeof *g.changes.replaced_end);

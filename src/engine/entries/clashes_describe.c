@@ -199,7 +199,7 @@ static bool are_short(const struct st_merge_conflict *c)
 /* The entry with one side's head, and with both sides' changes below it. */
 static struct st_str fused(const struct describing *d, const struct st_clash *clash, int side)
 {
-    struct st_merge_input input = {.format = d->m->format};
+    struct st_merge_input input = {.format = d->m->format, .rules = d->m->input->rules};
     for (int text = 0; text < ST_TEXT_COUNT; text++) {
         const struct st_node *node = clash->nodes[text].list[0];
         struct st_buf entry = st_buf_new();
@@ -298,6 +298,8 @@ static bool describe(struct describing *d, const struct st_clash *clash)
 
     struct st_merge_conflict *earlier = NULL;
     struct st_placed *row = st_is_inside_row(d->m, node) ? row_of(d, clash) : NULL;
+    if (row != NULL && row->nodes[row->side]->is_graph_row)
+        c.is_of_new_entries = false; /* one name is one entity */
     if (d->m->format == ST_FORMAT_JSON) {
         c.pointer = pointer_of(d, clash);
         earlier = earlier_conflict(d, 0, c.pointer);
@@ -306,6 +308,8 @@ static bool describe(struct describing *d, const struct st_clash *clash)
     }
     if (earlier != NULL) {
         earlier->is_of_new_entries = earlier->is_of_new_entries || c.is_of_new_entries;
+        if (clash->shape != ST_CLASH_COUNT)
+            earlier->versions[0].side = ST_A;
         return true;
     }
 
@@ -318,6 +322,8 @@ static bool describe(struct describing *d, const struct st_clash *clash)
         c.context = context_of(d, node);
         is_whole = node->parent != NULL && describe_lines(d, clash, &c);
     }
+    if (clash->shape == ST_CLASH_COUNT)
+        c.versions[0].side = ST_BASE; /* no author has written the sum */
     d->out->conflicts[d->out->conflict_count++] = c;
     return is_whole;
 }

@@ -144,7 +144,8 @@ bool st_conflict_rebase(struct st_conflicts *all, const struct st_conflict *c, s
     struct st_merge_input input = {.format = all->format,
                                    .unit = all->unit,
                                    .texts = {old, new, *version},
-                                   .are_records_whole = c->is_of_new_entries};
+                                   .are_records_whole = c->is_of_new_entries,
+                                   .rules = all->rules};
     ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
     all->failed = all->failed || merged.failed;
     *version = st_conflicts_copy(all, c->kind == ST_CONFLICT_JSON ? st_json_trim(merged.text)

@@ -56,6 +56,7 @@ struct st_conflict {
 struct st_conflicts {
     enum st_format format;
     enum st_merge_unit unit;
+    uint64_t rules; /* of the merge or save that the conflicts follow */
     struct st_conflict **list;
     size_t count, cap;
     struct st_arena arena;

@@ -389,8 +389,7 @@ static void place_gap(const struct lists *l, size_t index)
 
     const struct st_node *previous = index > 0 ? l->old.list[index - 1] : NULL;
     const struct st_node *next = index < l->old.count ? l->old.list[index] : NULL;
-    st_place_additions(l->m, l->parent, added, next);
-    st_find_rivals(l->m, added, previous, next);
+    st_place_additions(l->m, l->parent, added, previous, next);
 }
 
 void st_decide_children(struct st_merging *m, struct st_placed *parent,

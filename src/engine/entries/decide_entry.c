@@ -32,7 +32,8 @@ static void add_clash(struct st_merging *m, enum st_clash_shape shape, int keepe
 static int later_timestamp(const struct st_merging *m,
                            const struct st_node *const nodes[ST_TEXT_COUNT])
 {
-    if (nodes[ST_BASE] == NULL || nodes[ST_BASE]->kind != ST_NODE_MEMBER)
+    const struct st_node *old = nodes[ST_BASE];
+    if (old == NULL || old->kind != ST_NODE_MEMBER || !st_is_stamp(old, m->input->rules))
         return ST_BASE;
 
     struct st_timestamp times[ST_TEXT_COUNT];
@@ -168,13 +169,15 @@ static bool can_merge_children(struct st_merging *m,
         return false;
     if (a->kind == ST_NODE_RECORD && m->input->are_records_whole)
         return false;
+    if (a->is_set)
+        return true;
     if (old != NULL && (has_new_id(m, old) || has_lost_positions(m, nodes)))
         return false;
 
     bool is_new = old == NULL || old->holds != holds || old->first == NULL;
     bool is_whole_file =
         a->parent == NULL || (a->parent->holds == ST_HOLDS_LINES && a->kind == ST_NODE_MEMBER);
-    if (!is_new || holds == ST_HOLDS_LINES || is_whole_file)
+    if (!is_new || holds == ST_HOLDS_LINES || is_whole_file || a->is_graph_row)
         return true;
     return (old != NULL && old->holds == holds) || fit_together(m, a, b);
 }
@@ -219,8 +222,8 @@ static void decide_container(struct st_merging *m, struct st_placed *parent,
     bool heads_clash = shape == ST_CLASH_HEADS || is_retitled;
     const struct st_node *old = nodes[ST_BASE];
     bool was_value = old == NULL || old->holds == ST_HOLDS_VALUE;
-    bool are_combined =
-        was_value && has_only(nodes[ST_A], is_scalar) && has_only(nodes[ST_B], is_scalar);
+    bool are_combined = was_value && !nodes[side]->is_set && has_only(nodes[ST_A], is_scalar) &&
+                        has_only(nodes[ST_B], is_scalar);
     if (are_combined)
         place_alternatives(m, parent, nodes);
 
@@ -248,20 +251,44 @@ static void decide_container(struct st_merging *m, struct st_placed *parent,
     st_keep_out_of_sections(placed);
 }
 
+/* Both sides have the same number, which may be one correction or two counts. So the file keeps that number, and the
+ * view of side A offers the sum. */
+static void ask_about_count(struct st_merging *m, struct st_placed *parent,
+                            const struct st_node *const nodes[ST_TEXT_COUNT])
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_counted_again(nodes[ST_A]);
+    struct st_node *sum = st_merging_take(m, 1, sizeof *sum);
+    if (sum == NULL)
+        return;
+
+    *sum = *nodes[ST_A];
+    sum->head = sum->source = st_merging_keep(m, &text);
+    (void)st_place(m, parent, ST_A, sum);
+    (void)st_place(m, parent, ST_B, nodes[ST_B]);
+    add_clash(m, ST_CLASH_COUNT, ST_B, nodes);
+}
+
 void st_decide_entry(struct st_merging *m, struct st_placed *parent,
                      const struct st_node *const nodes[ST_TEXT_COUNT])
 {
     const struct st_node *old = nodes[ST_BASE], *a = nodes[ST_A], *b = nodes[ST_B];
     bool a_is_as_before = old != NULL && st_str_equal(old->source, a->source);
     bool b_is_as_before = old != NULL && st_str_equal(old->source, b->source);
+    bool is_same_value = a->hash == b->hash && a->holds != ST_HOLDS_LINES;
+    bool has_two_counts = is_same_value && st_has_count(m, a);
     int side = ST_BASE;
     if (a_is_as_before) {
         side = ST_B;
-    } else if (b_is_as_before || (a->hash == b->hash && a->holds != ST_HOLDS_LINES)) {
+    } else if (b_is_as_before || (is_same_value && !has_two_counts)) {
         side = ST_A;
     } else if (can_merge_children(m, nodes)) {
         decide_container(m, parent, nodes);
         return;
+    } else if (has_two_counts && a->holds == ST_HOLDS_VALUE) {
+        ask_about_count(m, parent, nodes);
+        return;
+    } else if (is_same_value) {
+        side = ST_A;
     } else if (old != NULL && (old->hash == a->hash || old->hash == b->hash)) {
         side = old->hash == a->hash ? ST_B : ST_A;
     } else {

@@ -209,13 +209,13 @@ bool st_format_nests_lines(enum st_format format)
 
 struct st_entries st_entries_read(enum st_format format, struct st_str text)
 {
-    return st_entries_read_changed(format, text, NULL);
+    return st_entries_read_changed(format, ST_RULES_FIRST, text, NULL);
 }
 
-struct st_entries st_entries_read_changed(enum st_format format, struct st_str text,
+struct st_entries st_entries_read_changed(enum st_format format, uint64_t rules, struct st_str text,
                                           const struct st_map *unchanged_rows)
 {
-    struct st_entries tree = {.unchanged_rows = unchanged_rows};
+    struct st_entries tree = {.rules = rules, .unchanged_rows = unchanged_rows};
     bool is_valid = formats[format].read(&tree, text.n > 0 ? text : ST_STR(""));
     tree.is_valid = is_valid && !tree.failed;
     return tree;

@@ -31,6 +31,10 @@ enum st_format {
     ST_FORMAT_CSV,
 };
 
+/* The rules of reading and merging. Each save records their number, and stored saves must keep their text. So a change
+ * that can give another text or conflict for the same texts needs a new number. A lower one means the first rules. */
+enum { ST_RULES_FIRST = 1, ST_RULES_CURRENT = 2 };
+
 /* What a node is known by. */
 enum st_node_kind {
     ST_NODE_LINE,    /* its text: prose, a code block, a comment, a row without an id */
@@ -66,6 +70,9 @@ struct st_node {
     bool is_separated;   /* prose: its lead has a separator, such as "§" or "---" */
     bool is_title;       /* prose: the only heading of level 1, if it has sections */
     bool is_listed;      /* prose: an item, a table or a code block, which a label introduces */
+    bool is_frame;       /* a heading, a label or a header row: it only introduces other entries */
+    bool is_set;         /* its children have no order, and none replaces another */
+    bool is_graph_row;   /* an entity or a relation of the memory server's graph */
     bool continues; /* prose: it is in one paragraph or separated entry with its previous sibling */
 
     /* --- set by st_entries_add() and st_entries_close() */
@@ -84,6 +91,7 @@ struct st_entries {
     bool is_valid;       /* the text is well-formed in its format. If not, `root` means nothing. */
     bool has_duplicates; /* some key or id appears twice among siblings */
     bool failed;         /* out of memory */
+    uint64_t rules;
     const struct st_map *unchanged_rows; /* may be NULL */
     struct st_arena arena;
 };
@@ -96,9 +104,9 @@ bool st_format_nests_lines(enum st_format format);
 
 /* Each line of the text ends with \n. Release the result, whatever its flags say. */
 struct st_entries st_entries_read(enum st_format format, struct st_str text);
-/* The same, but the rows of JSON Lines that the map has are leaves. No merge looks inside a row that no
+/* The same for a merge by these rules. The rows of JSON Lines that the map has are leaves. No merge looks inside a row that no
  * side has changed, and a long log would take six times the memory. The tree borrows the map. */
-struct st_entries st_entries_read_changed(enum st_format format, struct st_str text,
+struct st_entries st_entries_read_changed(enum st_format format, uint64_t rules, struct st_str text,
                                           const struct st_map *unchanged_rows);
 void st_entries_release(struct st_entries *tree);
 

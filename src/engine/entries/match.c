@@ -179,7 +179,8 @@ bool st_is_touched(const struct st_merging *m, int side, const struct st_node *o
     const struct st_node *new = st_fate_of(m, ST_BASE, old)->match[side];
     if (new == NULL || new->hash != old->hash || has_new_comment(m, side, new))
         return true;
-    bool has_meaningful_place = new->kind != ST_NODE_MEMBER && !m->input->is_order_merged;
+    bool has_meaningful_place =
+        new->kind != ST_NODE_MEMBER && !new->parent->is_set && !m->input->is_order_merged;
     return st_fate_of(m, side, new)->is_reordered && has_meaningful_place;
 }
 

@@ -197,7 +197,8 @@ static bool has_later_time(struct checking *c, struct checked v)
 {
     const struct st_node *kept = tally_of(c, KEY, st_hash_both(v.parents, v.node->name))->in_result;
     struct st_timestamp own = st_timestamp_of(v.node->value);
-    return kept != NULL && own.form != ST_TIME_NONE && st_timestamp_of(kept->value).us >= own.us;
+    bool is_stamp = own.form != ST_TIME_NONE && st_is_stamp(v.node, c->trees[v.text]->rules);
+    return kept != NULL && is_stamp && st_timestamp_of(kept->value).us >= own.us;
 }
 
 /* If both sides rewrite a heading alike, its old lines are new entries. Either side may remove them. */
@@ -243,7 +244,7 @@ static void check_result(struct checking *c, struct checked v)
     reject_if(c, !entry.is_disputed && entry.counts[RESULT] > count_max(&entry),
               "an entry is doubled, or a removed one is back");
 
-    if (node->kind == ST_NODE_RECORD) {
+    if (node->kind == ST_NODE_RECORD && !node->is_graph_row) {
         bool is_new = tally_of(c, KEY, st_hash_both(v.parents, node->name))->counts[ST_BASE] == 0;
         const struct tally *whole = tally_of(c, NEW_RECORD, node->hash);
         reject_if(c, is_new && whole->counts[ST_A] + whole->counts[ST_B] == 0,
@@ -305,8 +306,8 @@ static void check_all(struct checking *c)
 const char *st_merge_check(const struct st_check_input *input, struct st_str text, bool *failed)
 {
     ST_AUTO(st_entries_release)
-    struct st_entries result =
-        st_entries_read_changed(input->format, text, input->trees[ST_B].unchanged_rows);
+    struct st_entries result = st_entries_read_changed(input->format, input->trees[ST_B].rules,
+                                                       text, input->trees[ST_B].unchanged_rows);
     struct checking c = {
         .input = input,
         .trees = {&input->trees[ST_BASE], &input->trees[ST_A], &input->trees[ST_B], &result}};

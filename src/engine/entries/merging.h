@@ -39,6 +39,7 @@ enum st_clash_shape {
     ST_CLASH_TITLE,  /* one side has a new title, and the file shows the other's changes below it */
     ST_CLASH_PARENT, /* one side rewrote a head, and the other changed what is below it */
     ST_CLASH_COMBINED, /* two new arrays, which the file shows as one */
+    ST_CLASH_COUNT,    /* both have raised a number by one; the view of side A has the sum */
 };
 
 struct st_clash {
@@ -179,12 +180,23 @@ void st_decide_children(struct st_merging *m, struct st_placed *parent,
                         const struct st_node *const nodes[ST_TEXT_COUNT]);
 /* Matches the new children of two parents that have the same key, or the same value of data. */
 void st_match_additions(struct st_merging *m, const struct st_node *a, const struct st_node *b);
-/* Places what the sides have in one even slot. `next` is the base's node behind it, or NULL. */
+/* Places what the sides have in one even slot, between two nodes of the base. Those may be NULL. */
 void st_place_additions(struct st_merging *m, struct st_placed *parent,
-                        const struct st_siblings added[ST_TEXT_COUNT], const struct st_node *next);
+                        const struct st_siblings added[ST_TEXT_COUNT],
+                        const struct st_node *previous, const struct st_node *next);
 /* Places a side's node that is not at the place of a match. */
 void st_place_added(struct st_merging *m, struct st_placed *parent, int side,
                     const struct st_node *node);
+
+/* --- repeats.c -------------------------------------------------------------------------------- */
+
+/* Whether it counts twice if both sides add these lines between two nodes of the base. Those may be NULL. */
+bool st_is_appended_twice(const struct st_merging *m, struct st_str lines,
+                          const struct st_node *previous, const struct st_node *next);
+/* Whether a node of side A that equals side B's is a number that both have counted up, or has one. */
+bool st_has_count(const struct st_merging *m, const struct st_node *node);
+/* The bytes of such a number's member, counted up once more. */
+struct st_buf st_counted_again(const struct st_node *member);
 
 /* --- rivals.c --------------------------------------------------------------------------------- */
 

@@ -20,6 +20,7 @@ library_sources += files(
   'read_json.c',
   'read_markdown.c',
   'read_yaml.c',
+  'repeats.c',
   'rivals.c',
   'spots.c',
   'text_ends.c',

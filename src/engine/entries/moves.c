@@ -201,10 +201,12 @@ static bool decide_move(struct move_search *s, const struct st_node *old)
         clash.nodes[side] = clash.changed[side] = st_nodes_of(m, nodes[side]);
     }
 
-    /* A similar text is a guess, so it must not make one of two entries. */
+    /* A similar text is a guess, so it must not make one of two entries. But independent sides keep even an equal
+     * addition twice, and this one is rather their equal correction. */
     const struct st_fate *fate = st_fate_of(m, ST_BASE, old);
     bool are_certain = fate->moved[ST_A] != NULL && fate->moved[ST_B] != NULL;
-    bool are_alike = are_certain && nodes[ST_A] != NULL && nodes[ST_B] != NULL &&
+    bool may_be_one = are_certain || m->input->are_independent;
+    bool are_alike = may_be_one && nodes[ST_A] != NULL && nodes[ST_B] != NULL &&
                      nodes[ST_A]->hash == nodes[ST_B]->hash &&
                      have_same_parents(nodes[ST_A], nodes[ST_B]);
     if (are_alike)
@@ -216,6 +218,9 @@ static bool decide_move(struct move_search *s, const struct st_node *old)
 
 static void decide_below(struct move_search *s, const struct st_node *parent)
 {
+    if (parent->is_set)
+        return;
+
     for (const struct st_node *old = parent->first; old != NULL && !s->m->failed; old = old->next) {
         if (!st_is_touched(s->m, ST_A, old) || !st_is_touched(s->m, ST_B, old))
             continue;

@@ -134,7 +134,7 @@ bool st_read_csv(struct st_entries *tree, struct st_str text)
 
         bool is_header = table.has_header && parent == root;
         if (is_header)
-            row = (struct st_node){.kind = ST_NODE_LINE, .holds = ST_HOLDS_LINES, .head = row.head};
+            row = (struct st_node){.holds = ST_HOLDS_LINES, .head = row.head, .is_frame = true};
         struct st_node *added = st_entries_add(tree, parent, row);
         if (added == NULL)
             return false;

@@ -42,6 +42,39 @@ static uint64_t id_of(struct st_str value)
     return id;
 }
 
+/* The members that tell a row of the memory server's graph. */
+struct graph_row {
+    struct st_str type, name, observations, relation_type;
+};
+
+static bool visit_graph_member(void *arg, struct st_str key, struct st_str value)
+{
+    struct graph_row *row = arg;
+    key = without_quotes(key);
+    if (st_str_equal(key, ST_STR("type")))
+        row->type = without_quotes(value);
+    else if (st_str_equal(key, ST_STR("name")))
+        row->name = value;
+    else if (st_str_equal(key, ST_STR("observations")))
+        row->observations = value;
+    else if (st_str_equal(key, ST_STR("relationType")))
+        row->relation_type = value;
+    return true;
+}
+
+/* An entity is known by its name, and a relation by all that it says. 0: the row is neither. */
+static uint64_t graph_id_of(struct st_str value)
+{
+    struct graph_row row = {0};
+    if (st_text_starts(value, "{"))
+        (void)st_json_lax_each(value, visit_graph_member, &row);
+
+    if (st_str_equal(row.type, ST_STR("entity")) && row.name.n > 0 && row.observations.n > 0)
+        return st_json_hash(row.name);
+    bool is_relation = st_str_equal(row.type, ST_STR("relation")) && row.relation_type.n > 0;
+    return is_relation ? st_json_hash(value) : 0;
+}
+
 static bool add_child(void *arg, struct st_str key, struct st_str value);
 
 /* `node.head` has all the node's bytes so far, and `value` lies in them. */
@@ -91,6 +124,7 @@ static bool add_child(void *arg, struct st_str key, struct st_str value)
     if (key.n > 0) {
         node.kind = ST_NODE_MEMBER;
         node.name = st_json_hash(key);
+        node.is_set = r->parent->is_graph_row && st_str_equal(key, ST_STR("\"observations\""));
     } else {
         node.name = id_of(value);
         node.kind = node.name != 0 ? ST_NODE_RECORD : ST_NODE_ELEMENT;
@@ -124,6 +158,10 @@ bool st_read_json_lines(struct st_entries *tree, struct st_str text)
             return false;
 
         struct st_node row = {.head = from_to(line.p, text.p), .name = id_of(value)};
+        if (row.name == 0 && tree->rules >= ST_RULES_CURRENT) {
+            row.name = graph_id_of(value);
+            row.is_graph_row = row.name != 0;
+        }
         row.kind = row.name != 0 ? ST_NODE_RECORD : ST_NODE_LINE;
         row.holds = ST_HOLDS_LINES;
         if (tree->unchanged_rows != NULL && st_map_get(tree->unchanged_rows, 0, line) > 0)

@@ -154,6 +154,17 @@ static void name_node(struct st_node *node, struct st_str first_line)
         node->name = st_hash_both(node->rank, st_hash_but_ticks(text));
 }
 
+/* A formatter pads the cells of a table, and stretches the rule below its header. So only the cells' texts count. */
+static uint64_t hash_of_cells(struct st_str row, unsigned rank)
+{
+    uint64_t hash = rank;
+    struct st_str cells = st_text_trim(st_take_until(&row, '\n'), " \t\r");
+    (void)st_take_text(&cells, "|");
+    while (cells.n > 0)
+        hash = st_hash_both(hash, st_hash_text(st_line_trim(st_take_until(&cells, '|'))));
+    return hash;
+}
+
 /* Describes the piece that was just taken, and takes the line that underlines it. To CommonMark,
  * "---" underlines a heading, but agents put it between entries. */
 static struct st_node node_of(struct markdown_reader *r, struct st_str piece, struct st_md_line md)
@@ -179,7 +190,12 @@ static struct st_node node_of(struct markdown_reader *r, struct st_str piece, st
     if (!is_heading && !node.is_listed && indentation == 0 && is_label(words))
         node.rank = ST_RANK_LABEL;
     node.head = (struct st_str){piece.p, (size_t)(r->rest.p - piece.p)};
-    name_node(&node, piece);
+    node.is_frame = node.rank < ST_RANK_LINE || md.kind == ST_MD_HEAD;
+    bool is_in_table = md.kind == ST_MD_HEAD || md.kind == ST_MD_ROW;
+    if (is_in_table && r->tree->rules >= ST_RULES_CURRENT)
+        node.head_hash = hash_of_cells(piece, node.rank);
+    else
+        name_node(&node, piece);
     node.is_separated = r->is_separated;
     return node;
 }

@@ -5,6 +5,7 @@
 #include "engine/core/limits.h"
 #include "engine/entries/clean_merge.h"
 #include "engine/entries/merge_check.h"
+#include "engine/entries/repeats.h"
 #include "engine/entries/text_ends.h"
 #include "engine/merge/json_parts.h"
 
@@ -44,7 +45,7 @@ static void find_unchanged_rows(struct st_merging *m)
 static bool read_text(struct st_merging *m, int text, struct st_str bytes)
 {
     st_entries_release(&m->trees[text]);
-    m->trees[text] = st_entries_read_changed(m->format, bytes, &m->unchanged_rows);
+    m->trees[text] = st_entries_read_changed(m->format, m->input->rules, bytes, &m->unchanged_rows);
     m->failed = m->failed || m->trees[text].failed;
     return m->trees[text].is_valid;
 }
@@ -57,7 +58,12 @@ static struct st_str read_first_texts(struct st_merging *m, bool *are_alike)
         if (titled.n > 0)
             (void)read_text(m, side, titled);
     }
-    return m->failed ? ST_STR("") : st_make_up_base(m, are_alike);
+    struct st_str base = m->failed ? ST_STR("") : st_make_up_base(m, are_alike);
+    if (!m->input->are_independent)
+        return base;
+
+    ST_AUTO(st_buf_release) struct st_buf frames = st_frames_of(m->format, base);
+    return st_merging_keep(m, &frames);
 }
 
 /* A side that is not valid in its format is merged by lines. So is a base, except that JSON does
@@ -326,7 +332,10 @@ static bool merge_ends(const struct st_merge_input *input, struct st_merged *out
 struct st_merged st_text_merge(const struct st_merge_input *input)
 {
     const struct st_str *texts = input->texts;
-    if (st_str_equal(texts[ST_A], texts[ST_BASE]) || st_str_equal(texts[ST_A], texts[ST_B]))
+    bool are_equal = st_str_equal(texts[ST_A], texts[ST_B]);
+    bool may_repeat = input->are_independent && input->unit == ST_MERGE_ENTRIES;
+    ST_ASSERT(!input->are_independent || input->rules >= ST_RULES_CURRENT);
+    if (st_str_equal(texts[ST_A], texts[ST_BASE]) || (are_equal && !may_repeat))
         return (struct st_merged){.text = texts[ST_B]};
     if (st_str_equal(texts[ST_B], texts[ST_BASE]))
         return (struct st_merged){.text = texts[ST_A]};

@@ -9,10 +9,8 @@
 
 #include "engine/entries/entries.h"
 
-/* Each save records this number. Raise it in a release that can give another text or conflict for the same texts. */
-#define ST_MERGE_RULES 1
-/* Cached merges have this number. It also rises if only the choice of a base changes. */
-#define ST_MERGE_CACHE 2
+/* Cached merges have this number. Raise it in a release that can give another result for the same saves. */
+#define ST_MERGE_CACHE 3
 
 /* The pointer of a conflict in JSON becomes part of the name of an attribute. Bytes. */
 #define ST_JSON_POINTER_SIZE_MAX 200
@@ -44,6 +42,9 @@ struct st_merge_input {
     /* Earlier merges have ordered the entries of these texts. So a new place among siblings is no author's change. */
     bool is_order_merged;
     bool are_records_whole; /* an element with an id is one value too */
+    uint64_t rules;         /* see ST_RULES_CURRENT */
+    /* Neither side can have got a change from the other. So what both have appended or counted has happened twice. */
+    bool are_independent;
 };
 
 /* One way to answer a conflict. */

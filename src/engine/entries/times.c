@@ -51,3 +51,56 @@ struct st_timestamp st_timestamp_of(struct st_str value)
     struct st_timestamp time = read_unix(value);
     return time.form != ST_TIME_NONE ? time : read_iso(value);
 }
+
+/* --- keys ------------------------------------------------------------------------------------- */
+
+/* clang-format off */
+static const char *const event_words[] = {
+    "accessed", "active", "activity", "analyzed", "archived", "attempt", "audit", "backup", "boot", "build",
+    "changed", "check", "checked", "checks", "cleanup", "compaction", "completed", "consolidation", "created",
+    "edited", "evolve", "failure", "finished", "gc", "generated", "heal", "heartbeat", "installed", "login",
+    "maintenance", "modified", "patrol", "ping", "prune", "recalled", "reflection", "refresh", "refreshed",
+    "report", "restart", "review", "reviewed", "rotation", "run", "runs", "saved", "scan", "scanned", "started",
+    "success", "update", "updated", "used", "written", NULL};
+static const char *const cursor_words[] = {
+    "after", "before", "checkpoint", "cursor", "cursors", "fetched", "from", "handled", "max", "newest", "next",
+    "offset", "processed", "read", "seen", "since", "synced", "through", "till", "to", "until", "watermark", NULL};
+/* clang-format on */
+
+static bool is_letter(char c)
+{
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+}
+
+/* The words of "last_run", "lastRun" and "LAST RUN" are the same. */
+static bool has_word(struct st_str key, const char *const *words)
+{
+    for (size_t start = 0, end = 1; start < key.n; start = end++) {
+        while (end < key.n && is_letter(key.p[end - 1]) && is_letter(key.p[end])) {
+            bool begins_word = key.p[end - 1] >= 'a' && key.p[end] < 'a';
+            if (begins_word)
+                break;
+            end++;
+        }
+        if (st_text_is_one_of((struct st_str){key.p + start, end - start}, words))
+            return true;
+    }
+    return false;
+}
+
+bool st_is_stamp(const struct st_node *member, uint64_t rules)
+{
+    if (rules < ST_RULES_CURRENT)
+        return true;
+
+    struct st_str key = st_text_trim(member->key, "\"'");
+    struct st_str group = member->parent != NULL ? member->parent->key : ST_STR("");
+    if (has_word(key, cursor_words) || has_word(group, cursor_words))
+        return false;
+
+    /* In "lastChecks": {"mail": ..}, the group names the event. */
+    bool is_in_stamps =
+        has_word(group, (const char *const[]){"last", NULL}) && has_word(group, event_words);
+    bool is_bare = st_text_is_one_of(key, (const char *const[]){"timestamp", "ts", NULL});
+    return has_word(key, event_words) || is_in_stamps || is_bare;
+}

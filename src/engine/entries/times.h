@@ -2,7 +2,7 @@
 #ifndef ST_ENTRY_TIMES_H
 #define ST_ENTRY_TIMES_H
 
-#include "base/pure/buffer.h"
+#include "engine/entries/entries.h"
 
 /* Two timestamps can be compared only if they have the same form. */
 enum st_time_form {
@@ -18,5 +18,8 @@ struct st_timestamp {
 };
 
 struct st_timestamp st_timestamp_of(struct st_str value);
+/* Whether a member's key plainly says when something last happened, as "last_run" does. Any other time may be a cursor,
+ * and a later one would make a program skip work. By the first rules, each key is a stamp. */
+bool st_is_stamp(const struct st_node *member, uint64_t rules);
 
 #endif

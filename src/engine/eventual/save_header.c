@@ -6,8 +6,9 @@
 #include "engine/eventual/checkpoint.h"
 
 /* In the order of their bits. */
-static const char *const flag_words[] = {"continues", "anew", "restored",   "whole",
-                                         "unmerged",  "full", "unfinished", "verify"};
+static const char *const flag_words[] = {"continues", "anew",    "restored",   "whole",
+                                         "unmerged",  "full",    "unfinished", "verify",
+                                         "typed",     "appended"};
 #define FLAG_COUNT (sizeof flag_words / sizeof *flag_words)
 #define UNDOES     "undoes:"
 #define AS         "as:"

@@ -35,6 +35,9 @@ enum st_save_flag {
     ST_SAVE_UNFINISHED = 64, /* "unfinished": a further record of this full save follows */
     ST_SAVE_VERIFY =
         128, /* "verify": its writer lacks old lines, so readers compare the checksum */
+    ST_SAVE_TYPED =
+        256, /* "typed": a writer has made its new lines here. No commit, copy or answer has brought them. */
+    ST_SAVE_APPENDED = 512, /* "appended": `strata append` has typed them, so not even `cp` has */
 };
 
 struct st_save_header {

@@ -8,6 +8,7 @@ library_tests += {'machine-local': files('test_machine_local.c')}
 library_tests += {'lib-saves': files('test_lib_saves.c')}
 library_tests += {'lib-save_headers': files('test_lib_save_headers.c')}
 library_tests += {'lib-stories': files('test_lib_stories.c', 'story.c')}
+library_tests += {'lib-kept_entries': files('test_lib_kept_entries.c', 'story.c')}
 library_tests += {'lib-folders': files('test_lib_folders.c', 'story.c')}
 library_tests += {'lib-removals': files('test_lib_removals.c', 'story.c')}
 library_tests += {'lib-view_merge': files('test_lib_view_merge.c')}

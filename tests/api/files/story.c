@@ -88,6 +88,20 @@ void append(const char *replica, const char *lines)
     assert_int_equal(fclose(out), 0);
 }
 
+void append_command(const char *replica, const char *line)
+{
+    strata *s = world_open(replica, NULL);
+    ok(s, strata_append(s, file, line, strlen(line)));
+    files_update(s, 0);
+    strata_close(s);
+}
+
+void copy_from(const char *replica, const char *other)
+{
+    world_run("cp %s/%s %s/%s && touch -d '1 minute ago' %s/%s", workspace_of(other[0]), file,
+              replica, file, replica, file);
+}
+
 void cut_line(const char *replica, const char *text)
 {
     file_cut_line(file_in(replica), text);

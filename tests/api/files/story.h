@@ -37,11 +37,13 @@ int stories_play(const struct story *stories, size_t count);
 
 /* --- what writers and replicas do ------------------------------------------------------------- */
 
-story_step turn_to;  /* the next steps concern this file */
-story_step save;     /* the whole text */
-story_step append;   /* lines, with an editor */
-story_step edit;     /* "OLD/NEW" */
-story_step cut_line; /* the first line that has the text */
+story_step turn_to;        /* the next steps concern this file */
+story_step save;           /* the whole text */
+story_step append;         /* lines, with an editor */
+story_step append_command; /* a line, with `strata append` */
+story_step copy_from; /* the file of that replica, with an earlier time, as `rsync -t` sets it */
+story_step edit;      /* "OLD/NEW" */
+story_step cut_line;  /* the first line that has the text */
 story_step restamp; /* replaces the first line that starts as the text does, up to its last colon */
 story_step delete_file; /* no text */
 story_step shell;       /* a command in the replica's directory */

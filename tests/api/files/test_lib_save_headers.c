@@ -5,6 +5,8 @@
 #include "api/files/update/locking.h"
 #include "api/files/versions/save_write.h"
 
+#include <stdlib.h>
+
 static int share_note(void **state)
 {
     int code = world_setup(state);
@@ -81,6 +83,45 @@ static void test_other_merge_rules_are_reported(void **state)
     assert_true(doctor_says("box merges by other rules"));
 }
 
+/* Appends an equal line, as a replica does that has the rules of this number. */
+static void append_by_rules(const char *replica, uint64_t rules)
+{
+    strata *s = world_open(replica, "ann");
+    ok(s, st_files_begin(s));
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, "n.md");
+    ok(s, st_tracked_read(&t));
+    st_tracked_collect_text(&t, ST_STR("- one\n- two\n"));
+    t.origin = ST_SAVE_TYPED;
+    ok(s, st_tracked_complete_ops(&t));
+    t.save.rules = rules;
+    ok(s, st_files_end(s, st_tracked_write_complete(&t)));
+    strata_close(s);
+}
+
+static void equal_lines_merge_as(uint64_t rules_of_box, const char *expected)
+{
+    append_by_rules("box", rules_of_box);
+    append_by_rules("pi", ST_RULES_CURRENT);
+    world_merge("pi", "box");
+    files_update_by("pi");
+
+    char *text = file_get(world_path("pi/n.md"));
+    assert_string_equal(text, expected);
+    free(text);
+}
+
+static void test_new_saves_merge_by_the_current_rules(void **state)
+{
+    (void)state;
+    equal_lines_merge_as(ST_RULES_CURRENT, "- one\n- two\n- two\n");
+}
+
+static void test_a_stored_save_keeps_its_rules(void **state)
+{
+    (void)state;
+    equal_lines_merge_as(ST_RULES_FIRST, "- one\n- two\n");
+}
+
 static int count_event(void *count, const strata_event *e)
 {
     assert_int_not_equal(e->kind, STRATA_OP_OTHER);
@@ -110,6 +151,8 @@ int main(void)
         TEST(test_a_right_header_is_not_reported),
         TEST(test_a_wrong_checksum_is_reported_and_stops_nothing),
         TEST(test_other_merge_rules_are_reported),
+        TEST(test_new_saves_merge_by_the_current_rules),
+        TEST(test_a_stored_save_keeps_its_rules),
         TEST(test_each_page_of_events_has_one),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -32,14 +32,13 @@ static void describe(const struct st_merged *merged, struct st_buf *out)
     }
 }
 
-static bool merges_as(enum st_format format, const struct row *row)
+static bool merges_as(struct st_merge_input input, const struct row *row)
 {
     ST_AUTO(st_arena_reset) struct st_arena arena = {0};
-    struct st_merge_input input = {.format = format,
-                                   .texts = {table_text(&arena, row->base),
-                                             table_text(&arena, row->a),
-                                             table_text(&arena, row->b)},
-                                   .saved_ms = {0, SAVED_MS, SAVED_MS}};
+    input.texts[ST_BASE] = table_text(&arena, row->base);
+    input.texts[ST_A] = table_text(&arena, row->a);
+    input.texts[ST_B] = table_text(&arena, row->b);
+    input.saved_ms[ST_A] = input.saved_ms[ST_B] = SAVED_MS;
     ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new(), asks = st_buf_new();
     table_add(&text, merged.text);
@@ -62,15 +61,22 @@ static bool merges_as(enum st_format format, const struct row *row)
     return is_right && asks_alike;
 }
 
-static void check_rows(enum st_format format, const struct row *rows, size_t count)
+static void check_rows(struct st_merge_input how, const struct row *rows, size_t count)
 {
     size_t wrong_count = 0;
     for (size_t i = 0; i < count; i++)
-        wrong_count += !merges_as(format, &rows[i]);
+        wrong_count += !merges_as(how, &rows[i]);
     assert_int_equal(wrong_count, 0);
 }
 
-#define CHECK_ROWS(format, rows) check_rows(format, rows, sizeof(rows) / sizeof *(rows))
+#define CHECK_WITH(rows, ...)                                                                      \
+    check_rows((struct st_merge_input){__VA_ARGS__}, rows, sizeof(rows) / sizeof *(rows))
+/* Stored saves keep their text, so the first rules stay. */
+#define CHECK_FIRST(format, rows)   CHECK_WITH(rows, format, .rules = ST_RULES_FIRST)
+#define CHECK_CURRENT(format, rows) CHECK_WITH(rows, format, .rules = ST_RULES_CURRENT)
+#define CHECK_ROWS(format, rows)    (CHECK_FIRST(format, rows), CHECK_CURRENT(format, rows))
+#define CHECK_INDEPENDENT(format, rows)                                                            \
+    CHECK_WITH(rows, format, .rules = ST_RULES_CURRENT, .are_independent = true)
 
 static void test_additions_keep_their_parents_and_stay_whole(void **state)
 {
@@ -261,8 +267,9 @@ static void test_front_matter(void **state)
         {"# R", "---|t: r|at: 1|---||# R", "---|t: r|at: 2|x: y|---||# R",
          "---|t: r|at: 2|x: y|---||# R", "<at: 1 / at: 2>"},
         {"# R", "top|# R", "---|t: r|---|# R", "---|t: r|---|top|# R", ""},
-        {"---|m: 2026-05-04T09:00:00Z|---|a", "---|m: 2026-05-04T11:00:00Z|---|a|b",
-         "---|m: 2026-05-04T10:00:00Z|---|a|c", "---|m: 2026-05-04T11:00:00Z|---|a|b|c", ""},
+        {"---|saved: 2026-05-04T09:00:00Z|---|a", "---|saved: 2026-05-04T11:00:00Z|---|a|b",
+         "---|saved: 2026-05-04T10:00:00Z|---|a|c", "---|saved: 2026-05-04T11:00:00Z|---|a|b|c",
+         ""},
         {"", "---|a: 1|---|# D|- a", "---|b: 1|---|# D|- b", "---|a: 1|b: 1|---|# D|- a|- b", ""},
     };
     CHECK_ROWS(ST_FORMAT_MARKDOWN, rows);
@@ -313,20 +320,76 @@ static void test_timestamps(void **state)
 {
     (void)state;
     static const struct row rows[] = {
-        {"{'t':'2026-05-04T09:00Z'}", "{'t':'2026-05-04T13:00+02:00'}",
-         "{'t':'2026-05-04T10:00:00.5Z'}", "{'t':'2026-05-04T13:00+02:00'}", ""},
-        {"{'t':1777800000}", "{'t':1777890000}", "{'t':1777880000}", "{'t':1777890000}", ""},
-        {"{'t':null}", "{'t':1777890000}", "{'t':1777880000}", "{'t':1777890000}", ""},
-        {"{'t':0}", "{'t':1777880000000}", "{'t':1777890000000}", "{'t':1777890000000}", ""},
-        {"{'t':1777800000}", "{'t':1777896001}", "{'t':1777880000}", "{'t':1777880000}",
-         "/t<1777896001 / 1777880000>"},
-        {"{'t':1777800000}", "{'t':1777890000}", "{'t':1777700000}", "{'t':1777700000}",
-         "/t<1777890000 / 1777700000>"},
-        {"{'t':'2026-05-01'}", "{'t':'2026-05-03'}", "{'t':'2026-05-02'}", "{'t':'2026-05-02'}",
-         "/t<'2026-05-03' / '2026-05-02'>"},
-        {"{'t':5}", "{'t':7}", "{'t':6}", "{'t':6}", "/t<7 / 6>"},
+        {"{'run':'2026-05-04T09:00Z'}", "{'run':'2026-05-04T13:00+02:00'}",
+         "{'run':'2026-05-04T10:00:00.5Z'}", "{'run':'2026-05-04T13:00+02:00'}", ""},
+        {"{'run':1777800000}", "{'run':1777890000}", "{'run':1777880000}", "{'run':1777890000}",
+         ""},
+        {"{'run':null}", "{'run':1777890000}", "{'run':1777880000}", "{'run':1777890000}", ""},
+        {"{'run':0}", "{'run':1777880000000}", "{'run':1777890000000}", "{'run':1777890000000}",
+         ""},
+        {"{'run':1777800000}", "{'run':1777896001}", "{'run':1777880000}", "{'run':1777880000}",
+         "/run<1777896001 / 1777880000>"},
+        {"{'run':1777800000}", "{'run':1777890000}", "{'run':1777700000}", "{'run':1777700000}",
+         "/run<1777890000 / 1777700000>"},
+        {"{'run':'2026-05-01'}", "{'run':'2026-05-03'}", "{'run':'2026-05-02'}",
+         "{'run':'2026-05-02'}", "/run<'2026-05-03' / '2026-05-02'>"},
+        {"{'run':5}", "{'run':7}", "{'run':6}", "{'run':6}", "/run<7 / 6>"},
     };
     CHECK_ROWS(ST_FORMAT_JSON, rows);
+}
+
+/* Whether the later of two times wins in a text such as "{'key':%}". */
+static bool takes_later_time(const char *form, uint64_t rules)
+{
+    ST_AUTO(st_arena_reset) struct st_arena arena = {0};
+    const char *const times[] = {"1777800000", "1777890000", "1777880000"};
+    struct st_merge_input input = {ST_FORMAT_JSON, .saved_ms = {0, SAVED_MS, SAVED_MS},
+                                   .rules = rules};
+    for (int text = 0; text < ST_TEXT_COUNT; text++) {
+        ST_AUTO(st_buf_release) struct st_buf row = st_buf_new();
+        struct st_str rest = st_str_of(form);
+        st_buf_add_str(&row, st_take_until(&rest, '%'));
+        st_buf_add_text(&row, times[text]);
+        st_buf_add_str(&row, rest);
+        input.texts[text] = table_text(&arena, st_buf_text(&row));
+    }
+
+    ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
+    assert_null(merged.rejection);
+    assert_true(st_str_equal(merged.text, input.texts[merged.conflict_count == 0 ? ST_A : ST_B]));
+    return merged.conflict_count == 0;
+}
+
+static void test_only_a_stamp_takes_the_later_time(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *form;
+        bool is_stamp;
+    } rows[] = {
+        {"{'last_run':%}", true},
+        {"{'lastRunAtMs':%}", true},
+        {"{'LAST-CHECK':%}", true},
+        {"{'updated_at':%}", true},
+        {"{'timestamp':%}", true},
+        {"{'last_gc':%}", true},
+        {"{'lastChecks':{'mail':%}}", true},
+        {"{'handled_until':%}", false},
+        {"{'cursor':%}", false},
+        {"{'t':%}", false},
+        {"{'runway':%}", false},
+        {"{'last_event_timestamp':%}", false},
+        {"{'last_processed_at':%}", false},
+        {"{'updatedSince':%}", false},
+        {"{'cursor':{'updated_at':%}}", false},
+        {"{'last_run':{'until':%}}", false},
+        {"{'checks':{'mail':%}}", false},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        if (takes_later_time(rows[i].form, ST_RULES_CURRENT) != rows[i].is_stamp)
+            fail_msg("%s", rows[i].form);
+        assert_true(takes_later_time(rows[i].form, ST_RULES_FIRST));
+    }
 }
 
 static void test_yaml(void **state)
@@ -380,6 +443,183 @@ static void test_rows(void **state)
     };
     CHECK_ROWS(ST_FORMAT_JSON_LINES, json_lines);
     CHECK_ROWS(ST_FORMAT_CSV, csv);
+}
+
+/* --- equal changes ---------------------------------------------------------------------------- */
+
+#define TABLE "!a!b!|!-!-!"
+
+static void test_independent_sides_append_two_entries(void **state)
+{
+    (void)state;
+    static const struct row notes[] = {
+        {"- s", "- s|- pill", "- s|- pill", "- s|- pill|- pill", ""},
+        {"- pill", "- pill|- pill", "- pill|- pill", "- pill|- pill|- pill", ""},
+        {"- s", "- s|- a", "- s|- a|- b", "- s|- a|- a|- b", ""},
+        {"- s", "- s|- a|  - x", "- s|- a|  - x|  - y", "- s|- a|  - x|- a|  - x|  - y", ""},
+        {"# T||s", "# T||s|pill", "# T||s|pill", "# T||s|pill|pill", ""},
+        {"s", "s||a|b", "s||a|b", "s||a|b||a|b", ""},
+        {"s", "s|§|a", "s|§|a", "s|§|a|§|a", ""},
+        {"# T||- s", "# T||- a|- s", "# T||- a|- s", "# T||- a|- a|- s", ""},
+        {"- s||end", "- s|- a||end", "- s|- a||end", "- s|- a|- a||end", ""},
+        {"## A|- s|## B", "## A|- s|- a|## B", "## A|- s|- a|## B", "## A|- s|- a|- a|## B", ""},
+        {"- teh|- s", "- the|- s|- a", "- the|- s|- a", "- the|- s|- a|- a", ""},
+        {TABLE "|!1!2!", TABLE "|!1!2!|!3!4!", TABLE "|!1!2!|!3!4!", TABLE "|!1!2!|!3!4!|!3!4!",
+         ""},
+        {"s", "s|" TEN, "s|" TEN, "s|" TEN "|" TEN, ""},
+        /* What introduces the entries appears once. */
+        {"- s", "- s||## D||- a", "- s||## D||- a", "- s||## D||- a||- a", ""},
+        {"- s", "- s|- a|## D|- b", "- s|- a|## D|- b|- c", "- s|- a|- a|## D|- b|- b|- c", ""},
+        {"s", "s||Done:|- a", "s||Done:|- a", "s||Done:|- a|- a", ""},
+        {"s", "s||" TABLE "|!1!2!", "s||" TABLE "|!1!2!", "s||" TABLE "|!1!2!|!1!2!", ""},
+        {"", "# D||- a", "# D||- a", "# D||- a||- a", ""},
+        {"", "# D||- a|- x", "# D||- a|- y", "# D||- a|- x||- a|- y", ""},
+    };
+    static const struct row csv[] = {
+        {"day,sum|1,5", "day,sum|1,5|2,7", "day,sum|1,5|2,7", "day,sum|1,5|2,7|2,7", ""},
+        {"", "day,sum|2,7", "day,sum|2,7", "day,sum|2,7|2,7", ""},
+        {"id,s|1,a", "id,s|1,a|2,b", "id,s|1,a|2,b", "id,s|1,a|2,b", ""},
+    };
+    static const struct row json_lines[] = {
+        {"{'e':1}", "{'e':1}|{'e':1}", "{'e':1}|{'e':1}", "{'e':1}|{'e':1}|{'e':1}", ""},
+        {"{}", "{}|{'e':1}|{'id':1}", "{}|{'e':1}|{'id':1}", "{}|{'e':1}|{'e':1}|{'id':1}", ""},
+    };
+    static const struct row log[] = {
+        {"", "up", "up", "up|up", ""},
+        {"1 up|2 up|3 up", "2 up|3 up|4 up", "2 up|3 up|4 up", "2 up|3 up|4 up|4 up", ""},
+    };
+    CHECK_INDEPENDENT(ST_FORMAT_MARKDOWN, notes);
+    CHECK_INDEPENDENT(ST_FORMAT_CSV, csv);
+    CHECK_INDEPENDENT(ST_FORMAT_JSON_LINES, json_lines);
+    CHECK_INDEPENDENT(ST_FORMAT_LINES, log);
+}
+
+/* Both sides turn the base into this text, and so does the merge. */
+#define ONCE(base, text)                                                                           \
+    {                                                                                              \
+        base, text, text, text, ""                                                                 \
+    }
+
+static void test_equal_corrections_count_once(void **state)
+{
+    (void)state;
+    static const struct row notes[] = {
+        ONCE("- teh", "- the"),
+        ONCE("- [ ] a", "- [x] a"),
+        ONCE("- s", "- s||"),
+        ONCE("- s", "- s||## D"),
+        ONCE("- a|- c", "- a|- b|- c"),
+        ONCE("a||c", "a||b||c"),
+        ONCE("# T|- s", "<-- note -->|# T|- s"),
+        ONCE("pay the rent and tax", "pay the rent|and tax"),
+        ONCE("- a|- b|- c", "- b|- c|- a"),
+        ONCE("## R|- a|## D", "## R|## D|- a"),
+        ONCE("## R|- pay the rent|## D", "## R|## D|- pay the rent today"),
+        ONCE("- a|- b|- c", "- a|## New|- b|- c"),
+        ONCE("## Old|- a", "## New|- a"),
+        ONCE("# T", "---|k: v|---|# T"),
+        ONCE("s", "s||begin|## Tool|" TEN),
+        {"- a|- b|- c", "- b|- c|- a|- d", "- b|- c|- a", "- b|- c|- a|- d", ""},
+    };
+    static const struct row json[] = {
+        ONCE("{'n':1}", "{'n':3}"),
+        ONCE("{'n':2}", "{'n':1}"),
+        ONCE("{'n':'1'}", "{'n':'2'}"),
+        ONCE("{'n':1.5}", "{'n':2.5}"),
+        ONCE("{}", "{'n':1}"),
+        ONCE("['a']", "['a','b']"),
+        ONCE("{|'a':1,", "{|'a':1,|'b'"),
+    };
+    CHECK_INDEPENDENT(ST_FORMAT_MARKDOWN, notes);
+    CHECK_INDEPENDENT(ST_FORMAT_JSON, json);
+}
+
+static void test_two_counts_are_a_conflict(void **state)
+{
+    (void)state;
+    static const struct row json[] = {
+        {"{'n':41}", "{'n':42}", "{'n':42}", "{'n':42}", "/n<43 / 42>"},
+        {"{'a':{'n':-1},'b':0}", "{'a':{'n':0},'b':5}", "{'a':{'n':0},'b':0}",
+         "{'a':{'n':0},'b':5}", "/a/n<1 / 0>"},
+        {"[{'id':1,'n':9}]", "[{'id':1,'n':10}]", "[{'id':1,'n':10}]", "[{'id':1,'n':10}]",
+         "<[{'id':1,'n':11}] / [{'id':1,'n':10}]>"},
+        {"7", "8", "8", "8", "<9 / 8>"},
+    };
+    static const struct row json_lines[] = {
+        {"{'id':1,'n':1}", "{'id':1,'n':2}", "{'id':1,'n':2}", "{'id':1,'n':2}",
+         "<{'id':1,'n':3} / {'id':1,'n':2}>"},
+    };
+    CHECK_INDEPENDENT(ST_FORMAT_JSON, json);
+    CHECK_INDEPENDENT(ST_FORMAT_JSON_LINES, json_lines);
+}
+
+static void test_a_change_that_may_be_carried_counts_once(void **state)
+{
+    (void)state;
+    static const struct row notes[] = {
+        {"- s|- t", "- x|- s|- t|- a", "- s|- t|- a", "- x|- s|- t|- a", ""}};
+    static const struct row json[] = {{"{'n':1}", "{'n':2,'a':0}", "{'n':2}", "{'n':2,'a':0}", ""}};
+    CHECK_ROWS(ST_FORMAT_MARKDOWN, notes);
+    CHECK_ROWS(ST_FORMAT_JSON, json);
+}
+
+/* --- graphs and tables ------------------------------------------------------------------------ */
+
+#define OF_TYPE(name, type, seen)                                                                  \
+    "{'type':'entity','name':'" name "','entityType':'" type "','observations':[" seen "]}"
+#define ANN(seen) OF_TYPE("Ann", "person", seen)
+#define BOB(seen) OF_TYPE("Bob", "person", seen)
+#define KNOWS     "{'type':'relation','from':'Ann','to':'Bob','relationType':'knows'}"
+
+static void test_a_graph_merges_by_name(void **state)
+{
+    (void)state;
+    static const struct row rows[] = {
+        {ANN(""), ANN("") "|" BOB("'a','c'"), ANN("") "|" BOB("'c','b'"),
+         ANN("") "|" BOB("'a','c','b'"), ""},
+        {"", BOB("'a'"), BOB("'b'"), BOB("'a','b'"), ""},
+        {BOB("'s'"), BOB("'s','a'"), BOB("'s','b'"), BOB("'s','a','b'"), ""},
+        {BOB("'s'"), BOB("'a'"), BOB("'b'"), BOB("'a','b'"), ""},
+        {BOB("'s','t'"), BOB("'t','s'"), BOB("'t','b'"), BOB("'t','b'"), ""},
+        {BOB("'s','t'"), BOB("'t','s'"), BOB("'s','b'"), BOB("'s','b'"), ""},
+        {ANN("'s'") "|" BOB(""), ANN("") "|" BOB("'s'"), ANN("") "|" BOB(""),
+         ANN("") "|" BOB("'s'"), ""},
+        {ANN(""), ANN("") "|" BOB("") "|" KNOWS, ANN("'b'") "|" KNOWS,
+         ANN("'b'") "|" KNOWS "|" BOB(""), ""},
+        {ANN(""), ANN("") "|" BOB("'a'"), ANN("") "|" OF_TYPE("Bob", "cat", "'b'"),
+         ANN("") "|" OF_TYPE("Bob", "cat", "'a','b'"),
+         "<" BOB("'a','b'") " / " OF_TYPE("Bob", "cat", "'a','b'") ">"},
+        {ANN("") "|" BOB(""), ANN(""), ANN("") "|" BOB("'b'"), ANN("") "|" BOB("'b'"),
+         "< / " BOB("'b'") ">"},
+    };
+    static const struct row stored[] = {
+        {ANN(""), ANN("") "|" BOB("'a'"), ANN("") "|" BOB("'b'"),
+         ANN("") "|" BOB("'a'") "|" BOB("'b'"), ""},
+    };
+    CHECK_CURRENT(ST_FORMAT_JSON_LINES, rows);
+    CHECK_INDEPENDENT(ST_FORMAT_JSON_LINES, rows);
+    CHECK_FIRST(ST_FORMAT_JSON_LINES, stored);
+}
+
+#define NARROW "!a!b!|!-!-!|!1!2!"
+#define WIDE   "! a   ! b !|! --- ! - !|! 1   ! 2 !"
+
+static void test_padding_is_no_change_of_a_table(void **state)
+{
+    (void)state;
+    static const struct row rows[] = {
+        {NARROW, WIDE "|! 333 ! 4 !", NARROW "|!5!6!", WIDE "|! 333 ! 4 !|!5!6!", ""},
+        {NARROW, WIDE, TABLE "|!1!9!", "! a   ! b !|! --- ! - !|!1!9!", ""},
+        {NARROW "|!3!4!", WIDE "|! 3   ! 4 !", NARROW, WIDE, ""},
+        {NARROW, WIDE "|! 3   ! 4 !", "! a ! b !|!---!---!|! 1 ! 2 !|! 5 ! 6 !",
+         WIDE "|! 3   ! 4 !|! 5 ! 6 !", ""},
+    };
+    static const struct row stored[] = {
+        {NARROW, WIDE, NARROW "|!5!6!", NARROW "|!5!6!",
+         "an entry is under parents that no author gave it"},
+    };
+    CHECK_CURRENT(ST_FORMAT_MARKDOWN, rows);
+    CHECK_FIRST(ST_FORMAT_MARKDOWN, stored);
 }
 
 /* --- the check -------------------------------------------------------------------------------- */
@@ -473,8 +713,15 @@ int main(void)
         cmocka_unit_test(test_front_matter),
         cmocka_unit_test(test_json),
         cmocka_unit_test(test_timestamps),
+        cmocka_unit_test(test_only_a_stamp_takes_the_later_time),
         cmocka_unit_test(test_yaml),
         cmocka_unit_test(test_rows),
+        cmocka_unit_test(test_independent_sides_append_two_entries),
+        cmocka_unit_test(test_equal_corrections_count_once),
+        cmocka_unit_test(test_two_counts_are_a_conflict),
+        cmocka_unit_test(test_a_change_that_may_be_carried_counts_once),
+        cmocka_unit_test(test_a_graph_merges_by_name),
+        cmocka_unit_test(test_padding_is_no_change_of_a_table),
         cmocka_unit_test(test_the_check_rejects),
         cmocka_unit_test(test_a_proposal_counts_only_if_it_is_as_good),
         cmocka_unit_test(test_a_removal_wins_over_the_order_of_a_merge),

@@ -79,6 +79,8 @@ int strata_append(strata *s, const char *given, const char *text, size_t size)
     struct st_file_entry *e = code == STRATA_OK ? st_files_entry(s, relative) : NULL;
     bool is_tracked = e != NULL && e->kind == ST_ENTRY_FILE;
     bool is_held = is_tracked && st_refusal_is_of_memory(e->refusal);
+    if (code == STRATA_OK && !is_tracked && !st_exists(path))
+        s->files->begun_by_append = st_checksum(relative, strlen(relative));
     if (is_tracked && !is_held)
         code = st_document_append(s, e, line, &is_held);
     if (is_held)

@@ -160,7 +160,8 @@ static int merge_inverse(struct st_tracked *t, struct st_undone undone,
     st_document_text(&t->text, &now);
     follow_title(&inverse, st_format_of(t->entity), st_buf_str(&now));
     struct st_merge_input input = {.format = st_format_of(t->entity),
-                                   .texts = {inverse.with, inverse.without, st_buf_str(&now)}};
+                                   .texts = {inverse.with, inverse.without, st_buf_str(&now)},
+                                   .rules = st_tracked_rules(t)};
     input.unit = st_stored_merge_unit(st_tracked_name(t), st_tracked_is_whole(t), input.texts);
     st_base_with_common_entries(&input, &base);
 

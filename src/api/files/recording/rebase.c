@@ -118,6 +118,7 @@ int st_tracked_follow_conflicts(struct st_tracked *t, struct st_buf *text)
 
     ST_AUTO(st_buf_release) struct st_buf current = st_buf_new(), replaced = st_buf_new();
     st_document_text(&t->text, &current);
+    t->conflicts.rules = st_tracked_rules(t);
     st_conflicts_follow(&t->conflicts, saving_author(t), st_buf_str(&current), text, &replaced);
     if (current.failed || text->failed || replaced.failed)
         return st_lib_no_memory(t->s);

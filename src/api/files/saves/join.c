@@ -268,7 +268,8 @@ static void add_whole_offer(const struct st_tracked *t, struct st_str head, stru
     }
 
     struct st_merge_input input = {.format = st_format_of(t->entity),
-                                   .texts = {head, shared, text}};
+                                   .texts = {head, shared, text},
+                                   .rules = st_tracked_rules(t)};
     input.unit = st_stored_merge_unit(t->e->path, t->e->is_whole, input.texts);
     ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
     st_buf_add_str(out, merged.conflict_count == 0 ? merged.text : text);

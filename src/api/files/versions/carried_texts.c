@@ -7,6 +7,42 @@
 #include "api/files/versions/save_sets.h"
 #include "api/files/versions/save_texts.h"
 #include "base/util/hash_map.h"
+#include "engine/entries/repeats.h"
+
+/* --- nothing is carried ----------------------------------------------------------------------- */
+
+static bool adds_lines(const struct st_save *save)
+{
+    return save->adds_written || save->adds_found || save->adds_standins;
+}
+
+static bool has_lines_by(struct st_save_list saves, uint64_t replica)
+{
+    for (size_t i = 0; i < saves.count; i++)
+        if (adds_lines(saves.list[i]) && saves.list[i]->dot.writer.replica == replica)
+            return true;
+    return false;
+}
+
+bool st_sides_are_independent(struct st_saves *h, const struct st_save_set sides[2])
+{
+    const struct st_save_list own[] = {st_saves_beyond(h, sides[0], sides[1]),
+                                       st_saves_beyond(h, sides[1], sides[0])};
+    for (size_t side = 0; side < 2; side++) {
+        for (size_t i = 0; i < own[side].count; i++) {
+            const struct st_save *save = own[side].list[i];
+            if (!save->has_header || save->checkpoint != NULL)
+                return false;
+
+            /* A writer may save its text a second time, and a restored replica may record it again. */
+            bool may_be_retried = has_lines_by(own[1 - side], save->dot.writer.replica);
+            bool is_typed = (save->header.flags & ST_SAVE_TYPED) != 0;
+            if (adds_lines(save) && (!is_typed || may_be_retried))
+                return false;
+        }
+    }
+    return true;
+}
 
 /* --- imports ---------------------------------------------------------------------------------- */
 
@@ -123,7 +159,7 @@ enum { WRITTEN_LINES = 0, ADDED_RUNS = 2, SHOWN_LINES = 4 };
 struct text_carrier {
     struct st_saves *h;
     struct st_save_list own[2]; /* the saves that only this side has */
-    bool has_standins;
+    bool has_standins, are_independent;
     struct st_map known;
     bool has_shown_line;
 };
@@ -173,8 +209,21 @@ static void show_if_twin(struct text_carrier *c, const struct st_run *r, size_t 
 {
     bool both_added = st_map_get(&c->known, ADDED_RUNS + side, key_of(r)) != 0 &&
                       st_map_get(&c->known, ADDED_RUNS + 1 - side, key_of(r)) != 0;
-    for (uint32_t k = 0; both_added && k < r->line_count; k++)
-        show_line(c, r, k);
+    if (!both_added)
+        return;
+
+    /* One run of CSV cannot tell a header from a row. */
+    enum st_format format = st_format_of(c->h->t->entity);
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new(), frames = st_buf_new();
+    if (c->are_independent && format == ST_FORMAT_MARKDOWN) {
+        st_buf_add_line(&lines, r->text);
+        frames = st_frames_of(format, st_buf_str(&lines));
+    }
+    st_saves_check(c->h, lines.failed || frames.failed ? ST_NO_MEMORY : ST_OK);
+
+    for (uint32_t k = 0; k < r->line_count; k++)
+        if (!c->are_independent || st_text_lists(st_buf_str(&frames), '\n', st_run_line(r, k)))
+            show_line(c, r, k);
 }
 
 /* Shows the lines that the other side has written, unless they are shown elsewhere. */
@@ -257,10 +306,12 @@ static void show_carried_lines(struct text_carrier *c, const struct st_save_set 
 }
 
 struct st_str st_base_with_carried_lines(struct st_saves *h, const struct st_save_set sides[2],
-                                         struct st_save_set common, struct st_str base)
+                                         struct st_save_set common, bool are_independent,
+                                         struct st_str base)
 {
     struct text_carrier c = {
-        h, .own = {st_saves_beyond(h, sides[0], common), st_saves_beyond(h, sides[1], common)}};
+        h, .own = {st_saves_beyond(h, sides[0], common), st_saves_beyond(h, sides[1], common)},
+        .are_independent = are_independent};
     c.has_standins = last_from_commit(c.own[0], c.own[1]) != NULL ||
                      last_from_commit(c.own[1], c.own[0]) != NULL;
 

@@ -212,13 +212,14 @@ static struct st_str with_common_imports(struct st_saves *h, const struct st_sav
 
 /* False: the base is dropped. */
 static bool find_base(struct st_saves *h, const struct st_save_set sides[2], bool is_prose,
-                      unsigned depth, struct st_str *base)
+                      unsigned depth, struct st_merge_side *side)
 {
+    struct st_str *base = &side->base;
     if (st_saves_share_dropped(h, sides))
         return find_equal_checkpoint(h, sides, base);
 
     struct st_save_set common = st_saves_common(h, sides[0], sides[1]);
-    *base = st_carried_text(h, sides, common);
+    *base = side->is_independent ? ST_STR("") : st_carried_text(h, sides, common);
     if (base->n > 0 || find_base_after_deletion(h, sides, common, base))
         return true;
     if (!find_common_text(h, st_saves_union(h, sides[0], sides[1]), common, depth, base))
@@ -228,7 +229,7 @@ static bool find_base(struct st_saves *h, const struct st_save_set sides[2], boo
     if (undone != NULL)
         *base = without_save(h, *base, undone);
     else if (is_prose)
-        *base = st_base_with_carried_lines(h, sides, common, *base);
+        *base = st_base_with_carried_lines(h, sides, common, side->is_independent, *base);
     else
         *base = st_base_with_carried_save(h, sides, common, *base);
     return true;
@@ -262,7 +263,7 @@ static bool has_merged_order(struct st_saves *h, const struct st_save_set sides[
 static void set_base(struct st_saves *h, const struct st_save_set sides[2], bool is_prose,
                      unsigned depth, struct st_merge_side *side)
 {
-    side->lacks_base = !find_base(h, sides, is_prose, depth, &side->base);
+    side->lacks_base = !find_base(h, sides, is_prose, depth, side);
     side->is_order_merged = has_merged_order(h, sides, side->base);
     h->lacks_base |= side->lacks_base;
     if (side->lacks_base)
@@ -270,13 +271,25 @@ static void set_base(struct st_saves *h, const struct st_save_set sides[2], bool
 
     struct st_str base = with_common_imports(h, sides, side->base);
     side->is_order_merged |= !st_str_equal(base, side->base);
+    if (is_prose && side->is_independent)
+        base = st_base_without_renewed_lines(h, sides, base);
     side->base = is_prose ? st_base_without_removed_lines(h, sides, base) : base;
+}
+
+/* Replicas learn of a new format at different times, and must still agree. So only the heads choose the rules. */
+static uint64_t rules_of(struct st_save_list heads)
+{
+    for (size_t i = 0; i < heads.count; i++)
+        if (heads.list[i]->header.rules < ST_RULES_CURRENT)
+            return ST_RULES_FIRST;
+    return ST_RULES_CURRENT;
 }
 
 static struct st_merge_sides sides_of(struct st_saves *h, struct st_save_set set,
                                       struct st_save_list heads, unsigned depth)
 {
-    struct st_merge_sides sides = {st_tracked_name(h->t), .is_whole = is_tracked_whole(h, heads)};
+    struct st_merge_sides sides = {st_tracked_name(h->t), .is_whole = is_tracked_whole(h, heads),
+                                   .rules = rules_of(heads)};
     sides.list = st_arena_take(&h->arena, heads.count * sizeof *sides.list);
     st_saves_check(h, sides.list != NULL ? ST_OK : ST_NO_MEMORY);
 
@@ -289,6 +302,8 @@ static struct st_merge_sides sides_of(struct st_saves *h, struct st_save_set set
                                        .text = st_saves_lines(h, own)};
         if (i > 0) {
             const struct st_save_set pair[] = {earlier, own};
+            side->is_independent =
+                sides.rules == ST_RULES_CURRENT && st_sides_are_independent(h, pair);
             set_base(h, pair, st_sides_are_prose(&sides), depth, side);
 
             /* Across a reset, the CRDT's lines depend on the order of arrival. */

@@ -45,7 +45,9 @@ struct st_buf st_sides_merge(struct st_merge_sides *sides, struct st_conflicts *
             .format = st_format_of(sides->path),
             .texts = {side->base, st_buf_str(&text), side->text},
             .saved_ms = {0, sides->list[i - 1].author.time_ms, side->author.time_ms},
-            .proposal = side->proposal};
+            .proposal = side->proposal,
+            .rules = sides->rules,
+            .are_independent = side->is_independent};
         bool has_left_proposal =
             i > 1 && !st_str_equal(st_buf_str(&text), sides->list[i - 1].proposal);
         input.is_order_merged = side->is_order_merged || has_left_proposal;
@@ -61,6 +63,7 @@ struct st_buf st_sides_merge(struct st_merge_sides *sides, struct st_conflicts *
         next.failed = next.failed || merged.failed;
         if (conflicts != NULL && !next.failed) {
             conflicts->unit = unit;
+            conflicts->rules = sides->rules;
             st_conflicts_follow_merge(conflicts, st_buf_str(&text), side->author, &next);
             st_conflicts_follow_merge(conflicts, side->text, sides->list[i - 1].author, &next);
             add_conflicts(sides, i, &merged, conflicts);
@@ -74,7 +77,8 @@ struct st_buf st_sides_merge(struct st_merge_sides *sides, struct st_conflicts *
 int st_tracked_merge_sides(struct st_tracked *t, struct st_merge_side list[2],
                            struct st_conflicts *conflicts, struct st_buf *out)
 {
-    struct st_merge_sides sides = {st_tracked_name(t), st_tracked_is_whole(t), list, .count = 2};
+    struct st_merge_sides sides = {st_tracked_name(t), st_tracked_is_whole(t), list, .count = 2,
+                                   .rules = st_tracked_rules(t)};
     struct st_buf text = st_sides_merge(&sides, conflicts);
     st_buf_release(out);
     *out = text;

@@ -9,7 +9,7 @@ struct st_merge_side {
     struct st_str text;
     struct st_str base;     /* of this side and those before it; empty: they have none */
     struct st_str proposal; /* for the merge of the same; see text_merge.h */
-    bool is_order_merged;
+    bool is_order_merged, is_independent; /* of the sides before it; see text_merge.h */
     bool lacks_base; /* it is dropped, so an operator has to choose between the whole texts */
 };
 
@@ -19,6 +19,7 @@ struct st_merge_sides {
     bool is_whole; /* see st_name_is_code() */
     struct st_merge_side *list;
     size_t count;
+    uint64_t rules;
     bool have_conflict; /* the merge sets it */
 };
 

@@ -29,7 +29,7 @@ static enum st_code check_file(strata *s, const char *path, st_save_fault_visit 
 
     struct st_save_list heads = st_saves_heads(&h, ST_ALL_SAVES);
     for (size_t i = 0; heads.count > 1 && i < heads.count; i++)
-        if (heads.list[i]->has_header && heads.list[i]->header.rules != ST_MERGE_RULES)
+        if (heads.list[i]->header.rules > ST_RULES_CURRENT)
             visit(arg, ST_SAVE_OTHER_RULES, path, heads.list[i]);
     return h.code;
 }

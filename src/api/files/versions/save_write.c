@@ -84,12 +84,14 @@ enum st_code st_tracked_frame_save(struct st_tracked *t)
     struct st_save_header *header = &t->save;
     header->parents = (const void *)t->merge.parents.p;
     header->parent_count = t->merge.parents.n / sizeof(struct st_dot);
-    header->rules = ST_MERGE_RULES;
+    header->rules = st_tracked_rules(t);
     header->edits_before = t->merge.ancestor_edits;
     header->merge_edit_count = t->ops.count;
     if (!has_own_edits)
         header->checksum = checksum_of_shown_text(t);
 
+    if (header->rules >= ST_RULES_CURRENT)
+        header->flags |= t->origin;
     if (t->merge.is_full)
         header->flags |= ST_SAVE_FULL;
     if (t->resets.count > 0)

@@ -150,7 +150,6 @@ static void load_checkpoint(struct st_save *save)
 {
     save->has_header = true;
     save->is_repair = false;
-    save->header.rules = ST_MERGE_RULES;
     save->header.merge_edit_count = save->header.undone_ms = save->header.imported = 0;
     save->header.flags = (save->header.flags & ST_SAVE_WHOLE) | ST_SAVE_UNMERGED;
 }

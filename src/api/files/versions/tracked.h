@@ -57,6 +57,8 @@ struct st_tracked {
     struct st_file_writer writer;
     uint64_t last_draft; /* see st_files_draft_end() */
     enum st_file_refusal refusal;
+    unsigned
+        origin; /* of the save that is being recorded: ST_SAVE_TYPED and ST_SAVE_APPENDED, or 0 */
     bool is_screened;  /* the text that is being recorded has passed the gate as a whole */
     bool may_wait;     /* the file only receives edits, so a later update can write it as well */
     bool awaits_git;   /* the update has failed because Git was at work, or did not answer */
@@ -90,6 +92,8 @@ struct st_tracked st_tracked_begin_unlisted(strata *s, const char *path);
 /* The same for a handle that may have no worktree. */
 struct st_tracked st_tracked_begin_reading(strata *s, struct st_str entity);
 void st_tracked_end(struct st_tracked *t);
+/* The rules for a new save, and for a merge that only such a save will record. */
+uint64_t st_tracked_rules(const struct st_tracked *t);
 /* Its path in the worktree. */
 const char *st_tracked_name(const struct st_tracked *t);
 /* Within a read: the work of st_tracked_look() and st_tracked_read_since(). */

@@ -305,15 +305,29 @@ nothing_pending() {
     same "$(listed a)" '# Memory|- port: 80|- tea|- tmp'
 }
 
-@test "lines that another tool copies too appear once" {
+# copy_each_save COMMAND...
+copy_each_save() {
     for line in one two; do
         echo "- $line" >>a/M.md
-        cp a/M.md b/M.md
+        sleep 0.02 # so a kept time differs from that of the copying
+        "$@" a/M.md b/M.md
         syncs b
     done
     echo '- three' >>a/M.md
     syncs a b a
+}
+
+@test "lines that another tool copies with their time appear once" {
+    copy_each_save cp -p
     text_is a/M.md '# Memory|- port: 80|- tea|- one|- two|- three'
+    nothing_pending
+}
+
+@test "several lines that may be a plain copy stay twice, and are pending" {
+    copy_each_save cp
+    text_is a/M.md '# Memory|- port: 80|- tea|- one|- two|- one|- two|- three'
+    same "$(problems a)" "guessed M.md"
+    has "$(listed a)" '# Memory|- port: 80|- tea|- one|- two|- three'
 }
 
 # --- a save removes only what its file showed -------------------------------------------------------

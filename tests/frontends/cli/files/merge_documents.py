@@ -91,7 +91,7 @@ class Format:
     def scalar_member(self) -> Entry:
         if self.rng.random() < 0.7:
             return Entry(f"{self.name()}: {self.words()} {self.value()}")
-        return Entry(self.time(f"{self.rng.choice(['unix', 'time'])}_{self.name()}"))
+        return Entry(self.time(f"{self.rng.choice(['unix', 'time'])}_run_{self.name()}"))
 
     def fill(self, parent: Entry, least: int, most: int, depth: int = 0) -> Entry:
         parent.children += [self.new_child(parent, depth) for _ in range(self.rng.randint(least, most))]

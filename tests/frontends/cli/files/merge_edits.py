@@ -88,6 +88,24 @@ def insert(parent: Entry, index: int, entries: list[Entry]) -> Change:
     return change
 
 
+def append_again(parent: Entry, index: int, new: Entry) -> Change:
+    """Each side's entry stays, but a heading appears once."""
+    def change(root: Entry) -> None:
+        found = find(root, new.name)
+        if not found:
+            insert(parent, index, [new])(root)
+        elif new.head.startswith("#"):
+            found[0][1].children += new.copy().children
+        else:
+            siblings = found[0][0].children
+            siblings.insert(siblings.index(found[0][1]), new.copy())
+    return change
+
+
+def is_listed(entry: Entry) -> bool:
+    return entry.head.startswith(("- ", "```"))
+
+
 def move(name: str, parent: Entry, index: int) -> Change:
     def change(root: Entry) -> None:
         entry = find(root, name)[0][1]
@@ -291,12 +309,24 @@ class Plan:
             for side in self.sides():
                 self.add(side, remove(entry.name))
 
+    def counts_twice(self, parent: Entry, index: int) -> bool:
+        """Whether an addition is appended, and has no key or id."""
+        holds = self.form.holds(parent)
+        if self.form.is_data or holds == "members" or getattr(self.form, "key", "") == "id":
+            return False
+        if index == len(parent.children) or holds == "sections":
+            return True
+        follows_list = index > 0 and is_listed(parent.children[index - 1])
+        return is_listed(parent.children[index]) != follows_list
+
     def same_addition(self) -> None:
         """With other new lines next to it, it would be a part of two different runs, and stay in both."""
         if place := self.place():
             parent, index = place
             new = self.form.new_child(parent, 1)
             new.head = new.head.removesuffix("\nIt is done.")
+            if new.head.startswith("#"):
+                new.children = [Entry(new.children[0].head)]
             root = self.base.copy()
             insert(parent, index, [new])(root)
             at = [entry.name for _, entry in root.walk()].index(new.name)
@@ -306,7 +336,7 @@ class Plan:
                 if id(entry) in self.pinned:
                     self.filled.add(id(entry))
                     self.close(entry, range(len(entry.children) + 1))
-            change = insert(parent, index, [new])
+            change = append_again(parent, index, new) if self.counts_twice(parent, index) else insert(parent, index, [new])
             for side in self.sides():
                 self.add(side, change)
 

@@ -66,14 +66,14 @@ nothing_is_pending() {
     begin remark.md '- paper' '- paper|- wipe the disk' '- paper|  - approved by Ida'
     begin entries.md 'a|§|b|§|c' 'a|§|c' 'a|§|b'
     begin day.md '' '# Day||## Mail|9:00||From: Ida|keys||yes' '# Day||## Mail|9:30||From: Ida|loan||no'
-    begin state.json "{\"at\":\"$hour\",\"jobs\":[]}" "{\"at\":\"$minute\",\"jobs\":[\"a\"]}" "{\"at\":\"$minutes\",\"jobs\":[\"b\"]}"
+    begin state.json "{\"last_run\":\"$hour\",\"jobs\":[]}" "{\"last_run\":\"$minute\",\"jobs\":[\"a\"]}" "{\"last_run\":\"$minutes\",\"jobs\":[\"b\"]}"
     merge_all
 
     both_have ticks.md '- [x] a|- [x] b|- [x] c'
     both_have remark.md '- paper|  - approved by Ida|- wipe the disk'
     both_have entries.md a
     both_have day.md '# Day||## Mail|9:00||From: Ida|keys||yes||## Mail|9:30||From: Ida|loan||no'
-    both_have state.json "{\"at\":\"$minute\",\"jobs\":[\"a\",\"b\"]}"
+    both_have state.json "{\"last_run\":\"$minute\",\"jobs\":[\"a\",\"b\"]}"
     nothing_is_pending
 }
 
@@ -238,9 +238,9 @@ nothing_is_pending() {
     echo '- later' >>a/n.md
     syncs a b a b
 
-    same "$(on b blame n.md --as-of "$then" | grep -c same)" 1
+    same "$(on b blame n.md --as-of "$then" | grep -c same)" 2
     on b revert n.md --to "$then"
-    text_is b/n.md '- base|- same|- two'
+    text_is b/n.md '- base|- same|- same|- two'
     on b archive --older-than 0
     on b revert c.yaml --to "$then"
     text_is b/c.yaml 'port: a|host: x'

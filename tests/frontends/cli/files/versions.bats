@@ -206,7 +206,7 @@ time_of_line() { # time_of_line REPLICA FILE INDEX
     done
 }
 
-@test "after an archive, a revert to before two equal additions met has that line once" {
+@test "after an archive, a revert to before two equal additions met has the line of each" {
     echo both >>a/stays.md
     printf 'both\nonly b\n' >>b/stays.md
     on a status
@@ -218,7 +218,7 @@ time_of_line() { # time_of_line REPLICA FILE INDEX
     on a archive --older-than 0
 
     on a revert stays.md --to "$apart"
-    text_is a/stays.md 'stays|both|only b'
+    text_is a/stays.md 'stays|both|both|only b'
 }
 
 @test "two sides that carry one conflict offer all three values, and only one is in the file" {
