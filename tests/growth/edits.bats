@@ -20,7 +20,6 @@ pair() {
     for replica in a b a; do strata -C "$1/$replica" sync; done
 }
 
-# A save is compared with all that has arrived in the last ten minutes. So the histories are an hour old.
 setup_file() {
     git_alone "$BATS_FILE_TMPDIR"
     echo -3600 >ahead

@@ -14,9 +14,11 @@
 
 #define ONE_BY_ONE      "To decide one by one, name a file in place of the directory and --only."
 #define TAKES_DIRECTORY "With DIR/ in place of the file, an answer covers all such files below it."
+#define HOOKS_HELP                                                                                 \
+    "With the hooks of `strata init --agents`, Strata need not guess what an agent has read."
 
-/* An item about a join quotes so many bytes of its lines. */
-#define JOINED_LINES_SIZE 4096
+/* An item about a join or an offer quotes so many bytes of its lines. */
+#define QUOTED_LINES_SIZE 4096
 
 struct file_answer {
     const char *name, *label, *command, *option;
@@ -154,6 +156,23 @@ static const struct file_wording hold_wordings[] = {
       {"allow", "Share the archives of this folder, also later ones", "track", "--allow-secret"}}},
 };
 
+/* ST_PROBLEM_GUESSED has two more causes, which concern an outdated save. */
+static const struct file_wording merged_wording = {
+    "merged",
+    "a save lacked changes of another writer, so Strata merged it with them; check the file",
+    "The file is shared as usual. If the writer meant to remove those lines, remove them again. "
+    "`strata pending "
+    "--unseen` shows the text as it was saved. " HOOKS_HELP,
+    false,
+    {{"keep", "It is right now", "track", NULL}}};
+static const struct file_wording offer_wording = {
+    "offer",
+    "a save has undone changes of another writer, perhaps by mistake; merge them?",
+    "The file is shared as usual, without those changes. " HOOKS_HELP,
+    false,
+    {{"merge", "Merge the changes", "track", "--merge"},
+     {"keep", "It is right now", "track", NULL}}};
+
 /* Collects the evidence of each item, under "<problem> <subject>". */
 static int collect(void *items, const struct st_problem_file *file)
 {
@@ -175,6 +194,8 @@ static int collect(void *items, const struct st_problem_file *file)
                                  "count", 0, "files");
         if (file->hold != NULL)
             item = out_json_set(item, "hold", json_string(file->hold));
+        if (file->guess != NULL)
+            item = out_json_set(item, "guess", json_string(file->guess));
         if (file->has_view)
             item = out_json_set(item, "view", json_true());
         if (json_object_set_new(items, key, item) != 0)
@@ -196,6 +217,10 @@ static const struct file_wording *wording_of(const json_t *evidence)
     for (size_t i = 0; i < sizeof hold_wordings / sizeof *hold_wordings; i++)
         if (strcmp(hold_wordings[i].name, out_json_get(evidence, "hold")) == 0)
             return &hold_wordings[i];
+    if (strcmp(merged_wording.name, out_json_get(evidence, "guess")) == 0)
+        return &merged_wording;
+    if (strcmp(offer_wording.name, out_json_get(evidence, "guess")) == 0)
+        return &offer_wording;
 
     const struct file_wording *wording = &wordings[ST_PROBLEM_NONE + 1];
     while (wording->name == NULL || strcmp(wording->name, out_json_get(evidence, "problem")) != 0)
@@ -330,16 +355,30 @@ void case_show_files(strata *s, struct found_case *c)
         case_show(c, "files", names.p);
 }
 
+static void show_lines(struct found_case *c, struct st_str lines)
+{
+    ST_AUTO(st_buf_release) struct st_buf quote = st_buf_new();
+    struct st_str start = st_text_cut(lines, QUOTED_LINES_SIZE);
+    st_buf_printf(&quote, "%.*s%s", (int)start.n, start.p, start.n < lines.n ? "..." : "");
+    case_show(c, "lines", quote.failed ? "" : quote.p);
+}
+
+static int show_offered_lines(strata *s, struct found_case *c)
+{
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    int code = st_offer_lines(s, c->subject, &lines);
+    if (code == STRATA_OK && lines.n > 0)
+        show_lines(c, st_buf_str(&lines));
+    return code;
+}
+
 static int show_joined_lines(strata *s, struct found_case *c)
 {
     struct st_join_lines join = {st_buf_new(), st_buf_new()};
     int code = st_join_lines(s, c->subject, &join);
     if (code == STRATA_OK && join.lines.n > 0) {
-        ST_AUTO(st_buf_release) struct st_buf quote = st_buf_new();
-        struct st_str start = st_text_cut(st_buf_str(&join.lines), JOINED_LINES_SIZE);
-        st_buf_printf(&quote, "%.*s%s", (int)start.n, start.p, start.n < join.lines.n ? "..." : "");
         case_show(c, "joined", join.replicas.p);
-        case_show(c, "lines", quote.failed ? "" : quote.p);
+        show_lines(c, st_buf_str(&join.lines));
     }
     st_buf_release(&join.replicas);
     st_buf_release(&join.lines);
@@ -368,6 +407,8 @@ int file_case_describe(strata *s, struct found_case *c)
     bool is_join =
         wording == &wordings[ST_PROBLEM_COMBINED] || wording == &wordings[ST_PROBLEM_OFFERED];
     int code = is_join ? show_joined_lines(s, c) : STRATA_OK;
+    if (wording == &offer_wording)
+        code = show_offered_lines(s, c);
     if (code != STRATA_OK)
         return code;
 

@@ -35,7 +35,6 @@ struct decision_row {
 static void complete(struct st_file_facts *f, size_t index)
 {
     f->path = f->path != NULL ? f->path : "notes/M.md";
-    f->arrivals = "";
     f->time_ms = NOW_MS;
     f->content = st_checksum(f->text.p, f->text.n);
     f->shown_content = st_checksum(f->shown_text.p, f->shown_text.n) + index;
@@ -47,7 +46,6 @@ static const char *check(struct st_update_facts update, const char *expected)
     static char moved[64];
     struct st_file_order orders[FILES_MAX];
     ST_AUTO(st_buf_release) struct st_buf words = st_buf_new();
-    update.author = "work";
     update.finder = "ann";
     assert_true(st_update_decide(&update, orders));
 

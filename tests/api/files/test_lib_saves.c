@@ -1,7 +1,7 @@
 /* test_lib_saves.c - saves without hooks, kills, and the names that a tracked directory skips. */
 #include "support/file_tools.h"
 
-#include "api/files/list/file_list.h"
+#include "api/files/saves/arrivals.h"
 #include "api/internal/front_files.h"
 
 #include <stdlib.h>
@@ -52,76 +52,123 @@ static void save_gives(const char *saved, const char *result, size_t listed)
     assert_int_equal(listed_count(), listed);
 }
 
+static int note_item(void *guess, const struct st_problem_file *file)
+{
+    if (file->problem == ST_PROBLEM_GUESSED)
+        *(const char **)guess = file->guess != NULL ? file->guess : "other";
+    return 0;
+}
+
+/* The cause of the pending item, or "". */
+static const char *item(void)
+{
+    const char *guess = "";
+    strata *s = world_open(B, "ann");
+    ok(s, st_problem_file_each(s, note_item, &guess));
+    strata_close(s);
+    return guess;
+}
+
+static void accepting_gives(const char *result)
+{
+    strata *s = world_open(B, "ann");
+    ok(s, st_offer_accept(s, "M.md"));
+    assert_int_equal(st_offer_accept(s, "M.md"), STRATA_NOT_FOUND);
+    strata_close(s);
+
+    receive(A, B);
+    char *text = file_get(world_path(A "/M.md"));
+    assert_string_equal(text, result);
+    free(text);
+    assert_string_equal(item(), "");
+}
+
+/* A backup reads the file, and a day passes. Neither tells anything about a writer. */
+static void arrives(const char *text)
+{
+    file_put_text(world_path(A "/M.md"), text);
+    receive(B, A);
+    free(file_get(world_path(B "/M.md")));
+    world_clock_ms += DAY_MS;
+}
+
+/* test_nearest_text.c has the verdicts about one arrival. */
 static void test_guesses(void **state)
 {
     (void)state;
     static const struct {
-        const char *arrives, *saved, *result; /* NULL: as saved */
+        const char *first, *second; /* the arrivals */
+        const char *saved, *result; /* NULL: as saved */
         size_t listed;
+        const char *item, *accepted;
     } rows[] = {
-        /* Additions stay. */
-        {"idle\npaid\n", "idle\ntea\n", "idle\npaid\ntea\n", 1},
-        {"idle\npaid\n", "busy\n", "busy\npaid\n", 1},
-        {"idle\n- 2026-01-05 10:01 ok\n", "idle\n- 2026-01-05 10:02 hi\n",
-         "idle\n- 2026-01-05 10:01 ok\n- 2026-01-05 10:02 hi\n", 1},
-        {"idle\n## Invoice 7\npaid\n", "idle\n## Invoice 8\npaid\n",
-         "idle\n## Invoice 7\npaid\n## Invoice 8\npaid\n", 1},
-        /* Replacements, corrections and plain removals win. */
-        {"running\n", "idle\n", NULL, 1},
-        {"running\n", "failed\ntea\n", NULL, 1},
-        {"idle\n- [ ] pay the invoice\n", "idle\n- [x] pay the invoice\n", NULL, 1},
-        {"idle\npaid\n", "idle\n", NULL, 1},
-        {"idle\ncall\npaid\n", "idle\ntea\npaid\n", NULL, 1},
-        {"idle\n{\npaid\n}\n", "idle\n{\ntea\n}\n", NULL, 1},
-        {"idle\n", "busy\n", NULL, 1},
-        /* The save shows that its writer has read the new lines. */
-        {"idle\npaid\n", "idle\npaid\ntea\n", NULL, 0},
+        /* The evidence is clear. */
+        {"top\nidle\npaid\n", NULL, "top\nidle\ntea\n", "top\nidle\npaid\ntea\n", 1, "merged",
+         NULL},
+        {"top\nidle\npaid\n", NULL, "top\n", "top\npaid\n", 1, "merged", NULL},
+        {"top\nbusy\n", NULL, "tea\ntop\nidle\n", "tea\ntop\nbusy\n", 1, "merged", NULL},
+        {"top\nidle\npaid\n", "top\nidle\npaid\nsent\n", "tea\ntop\nidle\n",
+         "tea\ntop\nidle\npaid\nsent\n", 1, "merged", NULL},
+        {"top\nidle\npaid\n", "top\nidle\npaid\nsent\n", "tea\ntop\nidle\npaid\n",
+         "tea\ntop\nidle\npaid\nsent\n", 1, "merged", NULL},
+        /* A removal is only offered. */
+        {"top\n", NULL, "tea\ntop\nidle\n", NULL, 0, "offer", "tea\ntop\n"},
+        {"idle\npaid\n", NULL, "tea\ntop\nidle\n", "tea\ntop\nidle\npaid\n", 1, "offer",
+         "tea\nidle\npaid\n"},
+        /* It is not clear, and an entry is gone. */
+        {"top\nidle\nthe port is 8080\n", NULL, "top\nidle\nthe port is 9090\n", NULL, 2, "offer",
+         "top\nidle\nthe port is 8080\nthe port is 9090\n"},
+        /* Setting back, consuming and replacing are routine. */
+        {"top\nbusy\n", NULL, "top\nidle\n", NULL, 1, "", NULL},
+        {"top\nidle\npaid\n", "top\nidle\npaid\nsent\n", "top\nidle\n", NULL, 1, "", NULL},
+        {"top\nbusy\n", NULL, "top\nfailed\ntea\n", NULL, 1, "", NULL},
+        /* The writer has seen the last arrival, and so all. */
+        {"top\nidle\npaid\n", "top\nidle\npaid\nsent\n", "top\nidle\nsent\ntea\n", NULL, 0, "",
+         NULL},
+        {"top\nidle\n- [ ] pay the rent\n", NULL, "top\nidle\n- [x] pay the rent\n", NULL, 0, "",
+         NULL},
     };
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
-        share("idle\n");
-        world_clock_ms += i == 1 ? DAY_MS : 0; /* so that changing "idle" is no second guess */
-        file_put_text(world_path(A "/M.md"), rows[i].arrives);
-        receive(B, A);
-        free(file_get(world_path(B "/M.md"))); /* only a read leaves anything to guess */
+        share("top\nidle\n");
+        arrives(rows[i].first);
+        if (rows[i].second != NULL)
+            arrives(rows[i].second);
         save_gives(rows[i].saved, rows[i].result != NULL ? rows[i].result : rows[i].saved,
                    rows[i].listed);
+        assert_string_equal(item(), rows[i].item);
+        if (rows[i].accepted != NULL)
+            accepting_gives(rows[i].accepted);
     }
 }
 
-static void test_rewritten_passages(void **state)
+static void test_own_save_in_between(void **state)
 {
     (void)state;
-    static const struct {
-        const char *arrives, *saved, *result;
-    } rows[] = {
-        /* An addition goes with its passage, and so does the rest of its save. */
-        {"top\n1\n2\nnew\n3\nend\n", "top\nother\nend\n", "top\nother\nend\n"},
-        {"top\n1\n2\nnew\n3\nend\nmore\n", "top\nother\nend\n", "top\nother\nend\n"},
-        /* Elsewhere it stays. */
-        {"top\n1\n2\n3\nend\nmore\n", "top\nother\nend\n", "top\nother\nend\nmore\n"},
-    };
-    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
-        share("top\n1\n2\n3\nend\n");
-        world_clock_ms += DAY_MS;
-        file_put_text(world_path(A "/M.md"), rows[i].arrives);
-        receive(B, A);
-        save_gives(rows[i].saved, rows[i].result, 1 + (i == 1));
-    }
+    share("top\nidle\n");
+    arrives("top\nidle\npaid\n");
+    save_gives("top\nidle\npaid\ntea\n", "top\nidle\npaid\ntea\n", 0);
+    save_gives("top\nidle\npaid\njam\n", "top\nidle\npaid\njam\n", 0);
+
+    /* Another writer of this machine still has the first text. */
+    share("top\nidle\n");
+    arrives("top\nidle\npaid\n");
+    save_gives("top\nidle\npaid\ntea\n", "top\nidle\npaid\ntea\n", 0);
+    save_gives("rum\ntop\nidle\n", "rum\ntop\nidle\npaid\ntea\n", 1);
 }
 
-static void test_first_text_of_one_line(void **state)
+static void test_only_recent_texts_count(void **state)
 {
     (void)state;
-    static const struct {
-        const char *saved;
-        size_t listed;
-    } rows[] = {
-        {"{\"agent\": \"moss\", \"beat\": 2}\n", 0},
-        {"{\"agent\": \"fern\", \"status\": \"new\"}\n", 1},
-    };
-    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
-        share("{\"agent\": \"moss\", \"beat\": 1}\n");
-        save_gives(rows[i].saved, rows[i].saved, rows[i].listed);
+    for (int count = ST_CHANGES_MAX; count <= ST_CHANGES_MAX + 1; count++) {
+        char text[512] = "top\nidle\n";
+        share(text);
+        for (int i = 0; i < count; i++) {
+            snprintf(text + strlen(text), sizeof text - strlen(text), "%d is new\n", i);
+            arrives(text);
+        }
+        file_put_text(world_path(B "/M.md"), "tea\ntop\nidle\n");
+        files_update_by(B);
+        assert_int_equal(file_has(world_path(B "/M.md"), "\n0 is new"), count == ST_CHANGES_MAX);
     }
 }
 
@@ -136,81 +183,7 @@ static void test_conflict_settled_by_hand(void **state)
     receive(B, A);
 
     const char *settled = "# Todo\n- call\n# Done\n- milk\n- report\n  - due\n  - approved\n";
-    save_gives(settled, settled, 1);
-}
-
-static void test_recent_counts_from_the_arrival(void **state)
-{
-    (void)state;
-    share("idle\n");
-    file_put_text(world_path(A "/M.md"), "idle\npaid\n");
-    files_update_by(A);
-    world_clock_ms += DAY_MS;
-    receive(B, A);
-    save_gives("idle\ntea\n", "idle\npaid\ntea\n", 1);
-
-    /* The writer may still lack the line that was kept, so its removal is listed too. */
-    world_clock_ms += 2 * (int64_t)ST_RECENT_MS;
-    save_gives("idle\ncoffee\n", "idle\ncoffee\n", 2);
-}
-
-static void arrives_a_day_before(const char *text)
-{
-    file_put_text(world_path(A "/M.md"), text);
-    receive(B, A);
-    free(file_get(world_path(B "/M.md"))); /* as a backup does */
-    world_clock_ms += DAY_MS;
-}
-
-static void test_late_saves(void **state)
-{
-    (void)state;
-    static const struct {
-        const char *first, *second; /* the arrivals */
-        const char *saved;
-        size_t listed;
-    } rows[] = {
-        /* The save may be the older text with a new line. */
-        {"idle\npaid\n", NULL, "idle\ntea\n", 1},
-        {"idle\npaid\n", "idle\npaid\nsent\n", "idle\npaid\ntea\n", 1},
-        {"idle\npaid\nsent\nread\n", "idle\npaid\nsent\nread\nfiled\n", "idle\ntea\n", 1},
-        {"idle\n## Monday\npaid\n", NULL, "idle\n## Monday\ntea\n", 1},
-        {"idle\n- [ ] Call Dentist\n", NULL, "idle\n- [ ] Call Bob\n", 1},
-        {"idle\n## Tax\nopen\nann\n", NULL, "idle\n## Milk\nopen\nann\n", 1},
-        {"idle\ndue\n", "idle\npaid\n", "idle\ntea\n", 1},
-        {"busy\npaid\n", NULL, "idle\ntea\n", 1},
-        {"idle\nTODO: rent\n", "idle\nTODO: rent\nTODO: visa\n", "idle\nTODO: rent\nTODO: milk\n",
-         1},
-        /* Its writer has read the last arrival. */
-        {"idle\npaid\n", "idle\npaid\nsent\n", "idle\nsent\ntea\n", 0},
-        {"idle\n- [ ] pay the invoice\n", NULL, "idle\n- [x] pay the invoice\n", 0},
-        {"idle\npaid\n", NULL, "paid\nidle\ntea\n", 0},
-        /* Removing a line and replacing a status are routine. */
-        {"idle\npaid\n", NULL, "idle\n", 0},
-        {"idle\nowner: ann\n", NULL, "idle\nowner: christopher\n", 0},
-        {"running\n", NULL, "failed\n", 0},
-        {"north\nsouth\n", "red\ngreen\nblue\n", "one\ntwo\n", 0},
-    };
-    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
-        share("idle\n");
-        world_clock_ms += DAY_MS;
-        arrives_a_day_before(rows[i].first);
-        if (rows[i].second != NULL)
-            arrives_a_day_before(rows[i].second);
-        save_gives(rows[i].saved, rows[i].saved, rows[i].listed);
-    }
-}
-
-static void test_late_and_recent_arrival(void **state)
-{
-    (void)state;
-    share("idle\n");
-    arrives_a_day_before("idle\npaid\n");
-    file_put_text(world_path(A "/M.md"), "idle\npaid\nsent\n");
-    receive(B, A);
-
-    /* One item is about the kept line, and one about the lost line. */
-    save_gives("tea\nidle\n", "tea\nidle\nsent\n", 2);
+    save_gives(settled, settled, 0);
 }
 
 static void update_b(void)
@@ -242,12 +215,6 @@ static void test_killed_at_each_step(void **state)
     }
 }
 
-static int note_guess(void *is_reported, const struct st_problem_file *file)
-{
-    *(bool *)is_reported |= file->problem == ST_PROBLEM_GUESSED;
-    return 0;
-}
-
 /* The update writes a received line, and the writer removes it. If Strata keeps the line, it must ask. */
 static void test_removal_after_a_killed_arrival(void **state)
 {
@@ -265,11 +232,7 @@ static void test_removal_after_a_killed_arrival(void **state)
         receive(A, B);
         world_run("diff -r -x .strata " A " " B);
 
-        bool is_reported = false;
-        strata *s = world_open(B, "ann");
-        ok(s, st_problem_file_each(s, note_guess, &is_reported));
-        strata_close(s);
-
+        bool is_reported = item()[0] != '\0';
         bool is_kept = file_has(world_path(B "/M.md"), "paid");
         if (has_arrived)
             assert_int_equal(is_kept, is_reported);
@@ -336,12 +299,9 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
     const struct CMUnitTest tests[] = {
         TEST(test_guesses),
-        TEST(test_rewritten_passages),
-        TEST(test_first_text_of_one_line),
+        TEST(test_own_save_in_between),
+        TEST(test_only_recent_texts_count),
         TEST(test_conflict_settled_by_hand),
-        TEST(test_recent_counts_from_the_arrival),
-        TEST(test_late_saves),
-        TEST(test_late_and_recent_arrival),
         TEST(test_killed_at_each_step),
         TEST(test_removal_after_a_killed_arrival),
         TEST(test_saved_while_it_is_deleted),

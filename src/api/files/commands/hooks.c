@@ -1,5 +1,6 @@
 /* hooks.c - makes the marks of writer_marks.h, for the hooks and for `track --seen`. */
 #include "api/files/commands/tracking.h"
+#include "api/files/decision/line_likeness.h"
 #include "api/files/disk/replacing.h"
 #include "api/files/disk/writer_marks.h"
 #include "api/files/rules/new_folders.h"
@@ -13,7 +14,8 @@ struct marking {
     struct st_file_entry *e;
     struct st_tool_write write;
     struct st_file_marks marks;
-    bool has_rewritten; /* this call has changed the text on disk */
+    struct st_buf *kept; /* see st_hook_has_written(); may be NULL */
+    bool has_rewritten;  /* this call has changed the text on disk */
 };
 
 static struct st_file_mark *own_call(struct marking *m)
@@ -101,12 +103,22 @@ static int renew_write(struct marking *m)
     return STRATA_OK;
 }
 
+/* A file that cannot be read has kept nothing that the agent could be told. */
+static void find_kept_lines(struct marking *m)
+{
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(m->s, m->e);
+    if (st_files_path(m->s, m->e->path, t.path) == STRATA_OK && st_tracked_is_as_left(&t))
+        (void)st_lines_add_surplus(st_buf_str(&t.file), m->write.text, "", m->kept);
+}
+
 static void end_write(struct marking *m)
 {
     struct st_str text = m->write.text;
     end_call(m);
     if (text.p != NULL && st_checksum(text.p, text.n) == m->e->content)
         put_own(m, ST_MARK_READ);
+    else if (text.p != NULL)
+        find_kept_lines(m);
 }
 
 /* --- the calls -------------------------------------------------------------------------------- */
@@ -114,6 +126,7 @@ static void end_write(struct marking *m)
 struct marking_steps {
     int (*prepare)(struct marking *m); /* before a save is recorded; may be NULL */
     void (*mark)(struct marking *m);   /* after that */
+    struct st_buf *kept;
 };
 
 static int mark(strata *s, const char *given, struct st_tool_write write,
@@ -125,7 +138,7 @@ static int mark(strata *s, const char *given, struct st_tool_write write,
     if (code != STRATA_OK)
         return code;
 
-    struct marking m = {s, .write = write};
+    struct marking m = {s, .write = write, .kept = steps.kept};
     code = st_tracked_entry(s, given, &m.e);
     if (code == STRATA_OK && steps.prepare != NULL)
         code = steps.prepare(&m);
@@ -163,12 +176,12 @@ static int read_hook(strata *s, const char *given, struct marking_steps steps)
 int strata_file_seen(strata *s, const char *given)
 {
     ST_ENTER(s);
-    return mark(s, given, no_write, (struct marking_steps){update_file, note_seen});
+    return mark(s, given, no_write, (struct marking_steps){update_file, .mark = note_seen});
 }
 
 int st_hook_will_read(strata *s, const char *given)
 {
-    return read_hook(s, given, (struct marking_steps){update_file, begin_read});
+    return read_hook(s, given, (struct marking_steps){update_file, .mark = begin_read});
 }
 
 int st_hook_has_read(strata *s, const char *given)
@@ -181,9 +194,10 @@ int st_hook_will_write(strata *s, const char *given, struct st_tool_write write)
     return hook(s, given, write, (struct marking_steps){.mark = begin_write});
 }
 
-int st_hook_has_written(strata *s, const char *given, struct st_tool_write write)
+int st_hook_has_written(strata *s, const char *given, struct st_tool_write write,
+                        struct st_buf *kept)
 {
-    return hook(s, given, write, (struct marking_steps){renew_write, end_write});
+    return hook(s, given, write, (struct marking_steps){renew_write, end_write, kept});
 }
 
 int st_hook_write_failed(strata *s, const char *given)

@@ -6,6 +6,7 @@
 #include "api/files/rules/news.h"
 #include "api/files/rules/scan.h"
 #include "api/files/rules/unreceived.h"
+#include "api/files/saves/arrivals.h"
 #include "api/files/versions/tracked.h"
 
 #include <stdio.h>
@@ -21,7 +22,7 @@ static int visit_problem(strata *s, const struct st_file_entry *e,
     const char *directory = folder.text[0] != '\0' ? folder.text : NULL;
     return visit(arg, &(struct st_problem_file){e->problem, s->files->root, e->path, directory,
                                                 e->reason, e->problem_ms, e->kind == ST_ENTRY_VIEW,
-                                                hold_names[e->refusal]});
+                                                .hold = hold_names[e->refusal]});
 }
 
 static int visit_if_too_long(strata *s, const struct st_file_entry *e,
@@ -30,6 +31,19 @@ static int visit_if_too_long(strata *s, const struct st_file_entry *e,
     struct st_problem_file file = {ST_PROBLEM_TOO_LONG, s->files->root, e->path, .reason = "",
                                    .since_ms = st_long_index_since_ms(s, e->path)};
     return file.since_ms != 0 ? visit(arg, &file) : STRATA_OK;
+}
+
+static int visit_guess(strata *s, const struct st_file_entry *e,
+                       int (*visit)(void *arg, const struct st_problem_file *file), void *arg)
+{
+    struct st_problem_file file = {ST_PROBLEM_GUESSED, s->files->root, e->path, .reason = "",
+                                   .since_ms = e->file.guessed_ms};
+    struct st_arrivals arrivals = st_arrivals_of(e);
+    if (arrivals.has_merged)
+        file.guess = "merged";
+    if (arrivals.offer_count > 0)
+        file.guess = "offer";
+    return visit(arg, &file);
 }
 
 int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_problem_file *file),
@@ -45,9 +59,7 @@ int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_prob
         if (e->problem != ST_PROBLEM_NONE && e->problem != ST_PROBLEM_LEFT_OUT)
             code = visit_problem(s, e, visit, arg);
         else if (e->file.guessed_ms != 0 && !e->file.held)
-            code =
-                visit(arg, &(struct st_problem_file){ST_PROBLEM_GUESSED, s->files->root, e->path,
-                                                     .reason = "", .since_ms = e->file.guessed_ms});
+            code = visit_guess(s, e, visit, arg);
         if (code == STRATA_OK)
             code = visit_if_too_long(s, e, visit, arg);
     }

@@ -24,6 +24,7 @@
 #include "api/files/rules/new_entries.h"
 #include "api/files/rules/scan.h"
 #include "api/files/rules/unreceived.h"
+#include "api/files/saves/arrivals.h"
 #include "api/files/saves/drafts.h"
 #include "api/files/saves/file_update.h"
 #include "api/files/update/files_update.h"
@@ -448,13 +449,6 @@ static void choose_if_of_client(strata *s, struct st_file_entry *e)
         e->scope = ST_SCOPE_LOCAL;
 }
 
-/* An item that this very command has opened is not answered yet. */
-static void answer_guess(struct st_file_entry *e)
-{
-    if (!e->file.has_new_guess)
-        e->file.guessed_ms = 0;
-}
-
 /* For a view, this can only be the answer to its pending item. */
 static int track_view(strata *s, struct st_file_entry *e)
 {
@@ -464,8 +458,7 @@ static int track_view(strata *s, struct st_file_entry *e)
             s, "a view is a block that Strata keeps up to date; `strata view list` shows them");
     }
 
-    answer_guess(e);
-    st_files_changed(s, e);
+    st_entry_answer_guess(s, e);
     return STRATA_OK;
 }
 
@@ -505,7 +498,7 @@ static int track_file(strata *s, const char *given)
     if (e->content == 0 && st_path_is_in_whole_directory(s, path))
         st_unreceived_look_again(s);
 
-    answer_guess(e);
+    st_entry_answer_guess(s, e);
     e->file.holds_edits = false;
 
     /* The scan at the start of this command may just have found the file. */

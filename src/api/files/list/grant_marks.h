@@ -4,8 +4,8 @@
  * A mark is the empty file <state>/views/grants/<fencing token>-<wall clock, ms>, with "-turn" behind it for a
  * lock or a key. It is made when the received files are on disk. Any process may record the holder's saves.
  *
- * While a mark exists, Strata does not guess that a writer has missed an earlier line. The holder of a lock or key may
- * also replace a line without reading it. But a machine has claims for hours, and other writers need that protection.
+ * While the mark of a lock or key exists, Strata does not guess that a writer has missed an earlier line. Under a claim,
+ * it only offers such a line back, because a machine has claims for hours, and other writers too.
  *
  * What changes in the first ten minutes of a lock or key is *meant*: no guess about an accident holds it. A longer
  * grant, such as that of a standby server, says nothing about a single change.

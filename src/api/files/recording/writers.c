@@ -11,6 +11,8 @@
 
 /* Asking Git costs a process, so edits of a file that follow each other within this time do not ask. */
 #define SAME_USER_MS (60u * 60 * 1000)
+/* An agent whose command finds a save within this time has probably made it. */
+#define PRESUMED_MS (10u * 60 * 1000)
 /* The worktree is locked while Git reads its configuration. */
 #define GIT_WAIT_MS 2000
 
@@ -133,7 +135,7 @@ static const struct st_leases *read_claims(strata *s)
 void st_tracked_presume_writer(struct st_tracked *t, uint64_t saved_ms)
 {
     strata *s = t->s;
-    bool follows_save = s->log.env->wall_ms(s->log.env->ctx) <= saved_ms + ST_RECENT_MS;
+    bool follows_save = s->log.env->wall_ms(s->log.env->ctx) <= saved_ms + PRESUMED_MS;
     bool is_agent = !s->files->is_bystander && strcmp(s->agent, s->files->agent) != 0;
     const char *writer = is_agent && follows_save ? s->agent : "";
 

@@ -4,8 +4,8 @@
 
 #include "api/files/saves/new_save.h"
 
-/* Makes each collected operation that removes doubted lines name their record, which lists them in
- * `pending --unseen`. If entries are lost, it also gives a notice. */
+/* Makes each collected operation that removes such lines name their record, which lists them in `pending --unseen`. If
+ * an entry is gone, it also gives a notice. */
 void st_new_save_list_doubted(struct st_new_save *save);
 
 #endif

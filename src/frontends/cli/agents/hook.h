@@ -21,7 +21,9 @@ struct hook {
     json_t *input, *arguments;          /* owned; either may be NULL */
     enum tool_kind tool;
     const char *tool_name; /* may be NULL */
-    bool is_listed;        /* the tool must not run twice */
+    struct st_str
+        added_text; /* of the visited file, if a patch gives all of it; otherwise p is NULL */
+    bool is_listed; /* the tool must not run twice */
     bool is_before_call;
     uint64_t began_ms;
     bool is_ledger_remote; /* only known for a listed tool */

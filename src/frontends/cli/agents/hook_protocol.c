@@ -3,6 +3,7 @@
  * client's dialect says (runner/clients/hook_dialect.h). Where the clients' names for a member cannot be
  * confused, all of them are accepted.
  */
+#include "base/util/text_scan.h"
 #include "frontends/cli/agents/hook.h"
 
 #include <stdlib.h>
@@ -106,6 +107,19 @@ static void visit_path(struct hook *h, struct st_str path,
                         path.p));
 }
 
+/* Such a patch replaces a file that exists, whatever that has. So it is a write of the whole text. */
+static void visit_added_file(struct hook *h, struct st_str path, struct st_str lines,
+                             void (*visit)(struct hook *h, const char *file))
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    while (st_take_text(&lines, "+"))
+        st_buf_add_line(&text, st_take_until(&lines, '\n'));
+
+    h->added_text = st_str_of(st_buf_text(&text));
+    visit_path(h, path, visit);
+    h->added_text = (struct st_str){0};
+}
+
 void hook_each_file(struct hook *h, void (*visit)(struct hook *h, const char *file))
 {
     const char *file = hook_text(h->arguments, "file_path notebook_path filePath path");
@@ -116,8 +130,10 @@ void hook_each_file(struct hook *h, void (*visit)(struct hook *h, const char *fi
         visit_path(h, st_str_of(file), visit);
     for (struct st_str rest = st_str_of(patch); rest.n > 0;) {
         struct st_str line = st_take_until(&rest, '\n');
-        if (st_take_text(&line, "*** Add File: ") || st_take_text(&line, "*** Update File: ") ||
-            st_take_text(&line, "*** Delete File: ") || st_take_text(&line, "*** Move to: "))
+        if (st_take_text(&line, "*** Add File: "))
+            visit_added_file(h, st_take_until(&line, '\r'), rest, visit);
+        else if (st_take_text(&line, "*** Update File: ") ||
+                 st_take_text(&line, "*** Delete File: ") || st_take_text(&line, "*** Move to: "))
             visit_path(h, st_take_until(&line, '\r'), visit);
     }
 }

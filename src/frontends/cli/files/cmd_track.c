@@ -26,6 +26,9 @@ static const struct cli_option opt_with_joined = {
     0};
 static const struct cli_option opt_without_joined = {
     "--without-joined", 0, NULL, "remove those lines again, or leave them out", 0};
+static const struct cli_option opt_merge_offer = {
+    "--merge", 0, NULL, "merge the changes that a save of FILE lacked, as its pending item offers",
+    0};
 static const struct cli_option opt_whole_directory = {
     "--all", 0, NULL, "with DIR/: also share scripts, other text, and binary files up to 4 MiB", 0};
 static const struct cli_option opt_allow_secret = {
@@ -223,6 +226,7 @@ static const struct track_mode {
     {&opt_take_file, strata_file_take, "is now the current version"},
     {&opt_with_joined, with_joined, "has the joining lines"},
     {&opt_without_joined, without_joined, "is without the joining lines"},
+    {&opt_merge_offer, st_offer_accept, "has the offered changes"},
     {&opt_allow_secret, st_secret_allow, "is shared as it is"},
 };
 
@@ -319,7 +323,7 @@ static int cmd_append(struct cli *c)
 const struct cli_command cli_track_commands[] = {
     {"track", "[FILE ...]", 0, 1024,
      {&opt_seen_file, &opt_take_file, &opt_only_problem, &opt_with_joined, &opt_without_joined,
-      &opt_except, &opt_whole_directory, &opt_allow_secret, &opt_shared_files},
+      &opt_merge_offer, &opt_except, &opt_whole_directory, &opt_allow_secret, &opt_shared_files},
      "share files or a directory, and merge edits; without FILE, list them",
      "`strata share` tracks a whole folder for you. Use track to list the shared files, or to share "
      "fewer.\n\n"

@@ -9,6 +9,7 @@
 #include "actions/output/tones.h"
 #include "actions/pending/cases.h"
 #include "api/internal/attention.h"
+#include "api/internal/front_files.h"
 #include "api/internal/front_stats.h"
 #include "api/internal/front_storage.h"
 #include "api/internal/git_remotes.h"
@@ -450,6 +451,20 @@ static void put_unsent(const json_t *self)
     out_changes_put(stdout, "           ", unsent);
 }
 
+static int note_guess(void *has_guessed, const struct st_problem_file *file)
+{
+    *(bool *)has_guessed |= file->guess != NULL;
+    return STRATA_OK;
+}
+
+static void put_guesses(strata *s)
+{
+    bool has_guessed = false;
+    (void)st_problem_file_each(s, note_guess, &has_guessed);
+    if (has_guessed)
+        cli_line("guessed    what a writer had read; hooks can tell Strata (strata init --agents)");
+}
+
 static void put_attention(struct cli *c, const strata_status *st, uint64_t losses,
                           const json_t *waiting, const struct standstill *still)
 {
@@ -457,6 +472,7 @@ static void put_attention(struct cli *c, const strata_status *st, uint64_t losse
         put_waiting(waiting, still->stalled, still->doubts_elsewhere);
     if (losses > 0)
         cli_line("unseen     %" PRIu64 " (strata pending --unseen)", losses);
+    put_guesses(c->s);
     if (st->waiting > 0)
         (void)printf("waiting    %s from other replicas, until the earlier ones arrive\n",
                      say_count(st->waiting, "record", "records").text);

@@ -455,6 +455,8 @@ static void put_next_steps(struct share *sh)
         cli_line("  on each further machine:        %s", cli_shell_line(sh->c, join));
     }
     cli_line("  set up the agents' clients:     strata init --agents");
+    cli_line(
+        "    (its hooks tell Strata what an agent has read, so an outdated save needs no guess)");
     cli_line("  hear of conflicts and outages:  strata notify add --url "
              "https://ntfy.sh/YOUR-SECRET-TOPIC");
 }

@@ -23,14 +23,13 @@ errand_arrives() {
 # The fake clock does not reach the times of files.
 SAVE='sed -i "s/call the plumber/buy milk/" errands.md && touch -d "2 hours" errands.md'
 
-@test "a line that the save lacks is named, and the file is pending until the user answers" {
+@test "a line that the save lacks is kept, and the file is pending until the user answers" {
     errand_arrives
     (cd b && eval "$SAVE")
     run -0 --separate-stderr strata -C b sync
-    has "$stderr" 'was removed: "- call the plumber"'
-    same "$(cat b/errands.md)" $'# Errands\n- pay the rent\n- buy milk'
+    has "$stderr" 'they were kept'
+    same "$(cat b/errands.md)" $'# Errands\n- pay the rent\n- call the plumber\n- buy milk'
     has "$(strata -C b pending)" 'errands.md'
-    has "$(strata -C b pending --unseen)" '- call the plumber'
 
     strata -C b track errands.md
     has "$(strata -C b pending)" 'nothing is pending'
@@ -50,13 +49,15 @@ SAVE='sed -i "s/call the plumber/buy milk/" errands.md && touch -d "2 hours" err
     has "$(strata -C b pending)" 'nothing is pending'
 }
 
-@test "a claim of an unrelated task does not end the question" {
+@test "a claim of an unrelated task turns the merge into an offer" {
     errand_arrives
     strata -C b add 'water the plants'
     strata -C b next --agent claw
     (cd b && eval "$SAVE")
     strata -C b sync -q
-    has "$(strata -C b pending)" 'errands.md: an entry was dropped'
+    hasnt "$(cat b/errands.md)" plumber
+    strata -C b track --merge errands.md
+    has "$(cat b/errands.md)" plumber
 }
 
 backup() { # backup FOLDER
@@ -78,8 +79,8 @@ backup() { # backup FOLDER
 
     sed -i 's/call the plumber/buy milk/' a/errands.md
     run -0 --separate-stderr strata -C a sync
-    has "$stderr" 'was removed: "- call the plumber"'
-    has "$(strata -C a pending)" 'errands.md: an entry was dropped'
+    has "$(cat a/errands.md)" plumber
+    has "$(strata -C a pending)" 'errands.md: a save lacked changes'
 }
 
 @test "replacing a line of one's own commit needs no answer" {

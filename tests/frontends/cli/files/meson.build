@@ -16,7 +16,7 @@ if host_machine.system() == 'linux' and not get_option('portable')
 endif
 command_tests += {'mac-names': files('mac_names.bats')}
 command_tests += {'new-folders': files('new_folders.bats')}
-command_tests += {'reads': files('reads.bats')}
+command_tests += {'outdated-saves': files('outdated_saves.bats')}
 command_tests += {'merge': files('merge.bats')}
 command_tests += {'merges': files('merges.bats')}
 command_tests += {'queue': files('queue.bats')}

@@ -17,7 +17,7 @@ keeps_line_and_asks() {
     syncs a b
     grep -q Monday a/notes.md
     diff a/notes.md b/notes.md
-    has "$(strata -C a pending)" "an entry was dropped or came back"
+    same "$(strata -C a pending --json | jq -r '.data.cases[].evidence.problem')" guessed
     has "$(strata -C a pending --unseen)" "they were kept"
 
     sed -i /Monday/d a/notes.md
@@ -99,15 +99,15 @@ drop_pulled_key() { # drop_pulled_key [GIT OPTION...]
     git -C a "$@" pull -q
     put a/day.json '{"by":"Bus"}'
     syncs a b
-    has "$(strata -C a pending)" "an entry was dropped or came back"
+    same "$(strata -C a pending --json | jq -r '.data.cases[].evidence.problem')" guessed
 }
 
-@test "a save that lacks a pulled key of JSON gets a question" {
+@test "a save that lacks a pulled key of JSON keeps it, with a question" {
     drop_pulled_key
-    has "$(strata -C a pending --unseen)" Monday
+    jq -e '. == {by: "Bus", day: "Monday"}' b/day.json
 }
 
-@test "without the hooks, that key returns" {
+@test "without the hooks, that key returns too" {
     drop_pulled_key -c core.hooksPath=/dev/null
     jq -e '. == {by: "Bus", day: "Monday"}' b/day.json
 }

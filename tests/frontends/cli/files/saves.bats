@@ -49,6 +49,27 @@ arrives() {
     has "$(on b blame M.md)" openclaw-1
 }
 
+@test "after a merge, the hook tells the agent what was kept" {
+    hook post-tool read
+    same "$(saves write idle 9090)" ""
+    syncs a
+    arrives idle 9090 paid
+    has "$(saves write busy 9090)" '> paid'
+}
+
+@test "a patch that adds a file is a write of the whole text" {
+    patch() {
+        jq -n --arg cwd "$PWD/b" '{session_id: "s1", cwd: $cwd, tool_name: "apply_patch",
+            tool_input: {command: "*** Begin Patch\n*** Add File: M.md\n+idle\n+8080\n+tea\n*** End Patch\n"}}' |
+            on b hook "$1" --client codex
+    }
+    arrives idle 8080 paid
+    patch pre-tool
+    put b/M.md idle 8080 tea
+    has "$(patch post-tool)" '> paid'
+    text_is b/M.md 'idle|8080|paid|tea'
+}
+
 @test "with hooks, an agent's saves of JSON follow each other, beside a key that it never read" {
     put a/state.json '{"busy": 0}'
     syncs a b
@@ -257,18 +278,21 @@ publish() {
     put a/s.json '{' '"last_run": "never",' '"jobs": []' '}'
     put a/p.csv name,price
     syncs a b
-    put a/s.json '{' '"last_run": "Monday",' '"jobs": ["mail"]' '}'
+    put a/s.json '{' '"last_run": "Monday",' '"jobs": []' '}'
     put a/p.csv name,price fig,3
     on a status --agent ann
     syncs a b
 
-    put b/s.json '{' '"last_run": "Friday",' '"jobs": ["mail"]' '}'
+    put b/s.json '{' '"last_run": "Friday",' '"jobs": []' '}'
     put b/p.csv name,price fig,3,ripe-and-sweet
     hasnt "$(on b pending 2>&1)" unseen
     text_is b/p.csv 'name,price|fig,3,ripe-and-sweet'
     has "$(listed b)" Monday
 
-    put b/s.json '{' '"last_run": "Friday",' '"jobs": ["news"]' '}'
+    put a/M.md idle 8080 paid
+    on a status --agent ann
+    syncs a b
+    put b/M.md idle 8080
     has "$(on b status --agent bob 2>&1)" '1 line that ann added was removed'
     has "$(on b pending --unseen)" 'bob on b removed lines of ann'
 }

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
-# reads.bats - evidence of reads comes before the guess, and a guess about an entry is pending.
+# outdated_saves.bats - saves without hooks that lack a change, and their pending items.
+# shellcheck disable=SC2154
 
 load ../../../support/helpers
 load ../../../support/shared_directory
@@ -17,10 +18,6 @@ setup() {
     share ./
 }
 
-teardown() {
-    [ -z "${service:-}" ] || kill "$service"
-}
-
 tasks() { # tasks REPLICA ID...
     jq -n '$ARGS.positional | map({id: ., text: "task \(.)", done: false})' --args "${@:2}" >"$1/tasks.json"
 }
@@ -29,43 +26,86 @@ ids() {
     jq -r 'map(.id) | sort | join(" ")' "$1/tasks.json"
 }
 
-# Skips unless the disk records reads, and this build can read without a trace.
-needs_evidence() {
-    [[ $(stat -fc%T a) =~ ^(ext|tmpfs) ]] || skip "a copy may leave no trace on this disk"
-    put a/probe.md new
-    touch -a -t 200001010000 a/probe.md
-    on a status >/dev/null
-    [ -n "$(find a/probe.md -atime +1)" ] || skip "this build's own reads are recorded"
-    grep -q new a/probe.md
-    [ -z "$(find a/probe.md -atime +1)" ] || skip "this disk records no reads"
+guesses() {
+    on "$1" pending --json | jq -r '[.data.cases[].evidence.guess] | join(" ")'
 }
 
-@test "a stale save of JSON keeps all entries that nobody has read" {
-    needs_evidence
+# As the tools of agents do, it reads the file before it overwrites it.
+write_tool() { # write_tool FILE LINE...
+    cat "$1" >/dev/null
+    put "$@"
+}
+
+@test "an outdated write keeps a tick, and the item and the status say so" {
+    put a/TODO.md '- [ ] pay' '- [ ] book'
+    syncs a b
+    hasnt "$(on a status)" 'init --agents'
+    put b/TODO.md '- [x] pay' '- [ ] book'
+    syncs b a
+    write_tool a/TODO.md '- [ ] pay' '- [ ] book' '- [ ] feed the cat'
+    syncs a b
+    text_is b/TODO.md '- [x] pay|- [ ] book|- [ ] feed the cat'
+    has "$(on a pending)" 'TODO.md: a save lacked changes of another writer, so Strata merged it'
+    has "$(on a status)" 'strata init --agents'
+    answer a keep
+    same "$(problems a)" ""
+}
+
+@test "an outdated write that only removes a line keeps a new one" {
+    echo 'call Ida' >>b/status.md
+    syncs b a
+    write_tool a/status.md '# Status'
+    syncs a b
+    text_is b/status.md '# Status|call Ida'
+}
+
+@test "two machines begin one daily note" {
+    put b/2027-01-05.md '# Tuesday' '' '- The backup failed.'
+    put b/2027-01-06.md '# Wednesday' '' '- one' '- two' '- three'
+    syncs b a
+    echo '- four' >>b/2027-01-06.md
+    syncs b a
+    write_tool a/2027-01-05.md '# Tuesday' '' '- Remind Ann.'
+    write_tool a/2027-01-06.md '# Wednesday' '' '- Remind Bob.'
+    syncs a b
+    text_is b/2027-01-05.md '# Tuesday||- The backup failed.||- Remind Ann.'
+    text_is b/2027-01-06.md '# Wednesday||- one|- two|- three|- four||- Remind Bob.'
+}
+
+@test "entries of a log that differ only in their time both stay" {
+    entry() { printf '%s\n' '## Check' "Time: $1" 'The ovens are warm.' 'Nothing needs a repair.'; }
+    event() { echo "{\"at\":\"2027-01-05T$1:00Z\",\"result\":\"all is well\"}"; }
+    event 06:00 >a/events.jsonl
+    syncs a b
+    entry 07:15 >>b/status.md
+    event 07:15 >>b/events.jsonl
+    syncs b a
+    write_tool a/status.md '# Status' idle "$(entry 07:45)"
+    write_tool a/events.jsonl "$(event 06:00)" "$(event 07:45)"
+    syncs a b
+    same "$(cat b/status.md)" "$(printf '# Status\nidle\n' && entry 07:15 && entry 07:45)"
+    same "$(cat b/events.jsonl)" "$(event 06:00 && event 07:15 && event 07:45)"
+}
+
+@test "a writer that goes on from its own text keeps all entries of JSON that it never read" {
     tasks b 1 b7
     syncs b a
     tasks b 1 b7 b8
-    syncs b a a
-    on a doctor
-    on a prime
-    on a blame tasks.json
+    syncs b a
     tasks a 1 a9
     syncs a b
     same "$(ids b)" "1 a9 b7 b8"
-    same "$(on a pending --json | jq .data.cases)" "[]"
     has "$(listed a)" a9
 
-    # Its writer still has its own text, and goes on from that.
     tasks a 1 a9 a10
     syncs a
     tasks a 1 a10 a11
     syncs a b
     same "$(ids b)" "1 a10 a11 b7 b8"
-    same "$(on a pending --json | jq .data.cases)" "[]"
+    same "$(guesses a)" merged
 }
 
-@test "a stale save undoes no unread value or line" {
-    needs_evidence
+@test "an outdated save undoes no value, and no appended line" {
     put b/state.json '{"port": 2, "run": 1}'
     put b/status.md '# Status' idle 'call Ida'
     syncs b a
@@ -75,10 +115,9 @@ needs_evidence() {
     syncs a b
     text_is b/state.json '{"port": 2, "run": 2}'
     text_is b/status.md '# Status|call Ida|buy tea'
-    same "$(problems a)" ""
 }
 
-@test "a job that generates a file, or sets it back, needs no read" {
+@test "a job that generates a file, or sets it back, is taken as written" {
     put b/state.json '{"port": 2, "run": 2}'
     put b/status.md '# Status' 'deploy is running'
     syncs b a
@@ -104,22 +143,33 @@ needs_evidence() {
     has "$(listed b)" Ida
 }
 
-@test "after a read, an entry of JSON that is dropped or comes back is pending" {
-    tasks b 1 b7
+@test "a dropped key of JSON is offered back, also after later saves" {
+    put b/state.json '{"port": 1, "run": 2, "mail": 7}'
     syncs b a
-    ids a
-    tasks a 1 a9
-    same "$(problems a)" "guessed tasks.json"
-    has "$(listed a)" b7
-    answer a keep
-
+    put a/state.json '{"port": 1, "run": 3}'
+    run -0 --separate-stderr on a sync
+    has "$stderr" 'was removed: ""mail": 7"'
+    put a/state.json '{"port": 5, "run": 3}'
+    same "$(guesses a)" offer
+    has "$(on a pending)" '"mail": 7'
+    answer a merge
     syncs a b
-    ids b
-    tasks b a9
+    jq -e '. == {port: 5, run: 3, mail: 7}' b/state.json
+    same "$(problems a)" ""
+}
+
+@test "an entry of JSON that comes back stays, and its removal is offered" {
+    tasks a 1 2
+    syncs a b
+    tasks b 2
     syncs b a
-    ids a
-    tasks a 1 a9 a10
-    same "$(problems a)" "guessed tasks.json"
+    tasks a 1 2 a9
+    syncs a
+    same "$(ids a)" "1 2 a9"
+    answer a merge
+    same "$(ids a)" "2 a9"
+    run -1 on a track --merge tasks.json
+    has "$output" 'no pending item offers changes for tasks.json'
 }
 
 @test "to change or remove an entry that has just arrived opens no item" {
@@ -132,60 +182,16 @@ needs_evidence() {
     text_is a/jobs.csv job,what
 }
 
-service_has_open() {
-    [ -n "$(find "/proc/$service/fd" -lname "*/$1")" ]
-}
-
-has_grown() { # has_grown FILE SIZE
-    [ "$(stat -c%s "$1")" -gt "$2" ]
-}
-
-@test "the service keeps the evidence across a save by rename" {
-    needs_evidence
-    tasks b 1 b7
-    syncs b a
-    "$STRATA" sync --watch auto --dir a >/dev/null 2>&1 3>&- &
-    service=$!
-    eventually service_has_open tasks.json
-    tasks . 1 a9
-    size=$(stat -c%s tasks.json)
-    mv tasks.json a/
-    eventually has_grown a/tasks.json "$size"
-    same "$(ids a)" "1 a9 b7"
-}
-
-@test "a program that saves the same state again undoes no unread value" {
-    needs_evidence
+@test "a save that was merged is taken as written if it comes again, with an offer" {
     put b/state.json '{"port": 2, "run": 1}'
     syncs b a
-    for run in 2 2 2 3; do
-        put a/state.json "{\"port\": 1, \"run\": $run}"
-        syncs a
-    done
-    text_is a/state.json '{"port": 2, "run": 3}'
-}
-
-@test "guess: an unread arrival is no evidence about the one before it" {
-    echo 'call Ida' >>b/status.md
-    syncs b a
-    grep Ida a/status.md
-    echo 'buy tea' >>b/status.md
-    syncs b a
-    put a/status.md '# Status' idle 'water the roses'
-    same "$(problems a)" "guessed status.md"
-    grep Ida a/status.md
-}
-
-@test "guess: access times do not count where a copy leaves no trace" {
-    mkdir lower work over
-    local mount='mount -t overlay overlay -o lowerdir=lower,upperdir=a,workdir=work over'
-    unshare -rm sh -c "$mount" || skip "cannot mount an overlay"
-    tasks b 1 b7
-    syncs b
-    tasks . 1 a9
-    unshare -rm sh -ec "$mount; cd over; \"\$0\" sync; cp tasks.json .copy; cat ../tasks.json >tasks.json; \"\$0\" sync" "$STRATA"
-    grep b7 a/.copy
-    same "$(ids a)" "1 a9"
+    put a/state.json '{"port": 1, "run": 2}'
+    syncs a
+    put a/state.json '{"port": 1, "run": 2}'
+    syncs a
+    text_is a/state.json '{"port": 1, "run": 2}'
+    answer a merge
+    text_is a/state.json '{"port": 2, "run": 2}'
 }
 
 # killed_after WORD FILE COMMAND...: runs it on `a`, and kills it when it stages a new file, once FILE has the word

@@ -1,0 +1,148 @@
+/* line_likeness.c - see line_likeness.h. */
+#include "api/files/decision/line_likeness.h"
+
+#include "base/util/hash_map.h"
+#include "base/util/text_scan.h"
+#include "engine/markdown/text_edit.h"
+
+#include <ctype.h>
+#include <sys/param.h>
+
+/* In the pattern, 0 stands for any digit. */
+static bool starts_like(struct st_str text, const char *pattern)
+{
+    for (size_t i = 0; pattern[i] != '\0'; i++) {
+        if (i == text.n)
+            return false;
+        if (pattern[i] == '0' ? !isdigit((unsigned char)text.p[i]) : text.p[i] != pattern[i])
+            return false;
+    }
+    return true;
+}
+
+struct st_str st_line_time(struct st_str line)
+{
+    static const char *const patterns[] = {"00:00:00", "0:00:00", "00:00", "0:00"};
+    for (; line.n > 0; line = st_text_from(line, 1))
+        for (size_t i = 0; i < sizeof patterns / sizeof *patterns; i++)
+            if (starts_like(line, patterns[i]))
+                return st_take_front(&line, strlen(patterns[i]));
+    return ST_STR("");
+}
+
+bool st_name_has_date(const char *path)
+{
+    struct st_str rest = st_str_of(path), name = st_take_last(&rest, '/');
+    while (name.n > 0 && !starts_like(name, "0000-00-00"))
+        name = st_text_from(name, 1);
+    return name.n > 0;
+}
+
+struct st_str st_line_label(struct st_str line)
+{
+    for (size_t i = 1; i < line.n; i++) {
+        bool ends_word = i + 1 == line.n || line.p[i + 1] == ' ' || line.p[i - 1] == '"';
+        if (line.p[i] == ':' && ends_word)
+            return st_take_front(&line, i + 1);
+    }
+    return ST_STR("");
+}
+
+/* The start of a line, up to its first letter that is not part of a date or time. */
+static struct st_str leading_number(struct st_str line)
+{
+    size_t end = 0;
+    for (size_t i = 0; i < line.n; i++) {
+        unsigned char c = (unsigned char)line.p[i];
+        bool joins_date_and_time = c == 'T' && end == i && i > 0;
+        if (isdigit(c))
+            end = i + 1;
+        else if ((isalpha(c) && !joins_date_and_time) || c >= 0x80)
+            break;
+    }
+    return st_take_front(&line, end);
+}
+
+/* The value of the member "id" in a row of JSON Lines. Empty: there is none. */
+static struct st_str id_of(struct st_str row)
+{
+    const char *key = st_text_find(row, "\"id\":");
+    if (key == NULL)
+        return ST_STR("");
+
+    struct st_str member = st_text_from(row, (size_t)(key - row.p) + strlen("\"id\":"));
+    member = st_take_until(&member, ',');
+    return st_line_trim(st_take_until(&member, '}'));
+}
+
+/* Whether `text` has the words of `part` in their order, and begins with the same one. */
+static bool has_words_of(struct st_str part, struct st_str text)
+{
+    struct st_str wanted = st_take_prose_word(&part);
+    if (!st_str_equal(wanted, st_take_prose_word(&text)))
+        return false;
+
+    wanted = st_take_prose_word(&part);
+    while (wanted.n > 0 && text.n > 0)
+        if (st_str_equal(wanted, st_take_prose_word(&text)))
+            wanted = st_take_prose_word(&part);
+    return wanted.n == 0;
+}
+
+/* Takes off the start and the end that both lines have. */
+static void keep_difference(struct st_str *a, struct st_str *b)
+{
+    while (a->n > 0 && b->n > 0 && a->p[0] == b->p[0]) {
+        *a = st_text_from(*a, 1);
+        *b = st_text_from(*b, 1);
+    }
+    while (a->n > 0 && b->n > 0 && a->p[a->n - 1] == b->p[b->n - 1]) {
+        a->n--;
+        b->n--;
+    }
+}
+
+enum st_line_likeness st_line_likeness(enum st_format format, struct st_str old, struct st_str new)
+{
+    if (format == ST_FORMAT_JSON_LINES && id_of(old).n > 0)
+        return st_str_equal(id_of(old), id_of(new)) ? ST_LINE_CORRECTS : ST_LINES_DIFFER;
+    if (has_words_of(old, new))
+        return ST_LINE_CORRECTS;
+
+    /* The entries of a log resemble each other. Their numbers and times tell them apart. */
+    struct st_str number = leading_number(old);
+    if (!st_str_equal(number, leading_number(new)))
+        return ST_LINES_DIFFER;
+
+    old = st_text_from(old, number.n);
+    new = st_text_from(new, number.n);
+    size_t size = MAX(old.n, new.n);
+    keep_difference(&old, &new);
+    size_t changed = MAX(old.n, new.n);
+    bool changes_number = st_text_has_digit(old) || st_text_has_digit(new);
+    bool is_data =
+        format == ST_FORMAT_JSON || format == ST_FORMAT_JSON_LINES || format == ST_FORMAT_CSV;
+    if (changes_number && is_data)
+        return ST_LINES_DIFFER;
+    if (!changes_number && !is_data && 4 * changed < size)
+        return ST_LINE_CORRECTS;
+    return 2 * changed < size ? ST_LINES_RESEMBLE : ST_LINES_DIFFER;
+}
+
+bool st_lines_add_surplus(struct st_str text, struct st_str other, const char *prefix,
+                          struct st_buf *out)
+{
+    struct st_map counts = {0};
+    for (struct st_str line; st_line_next(&other, &line);)
+        ++*st_map_at(&counts, 0, st_line_without_comma(line));
+
+    for (struct st_str line; st_line_next(&text, &line);) {
+        if (st_map_get(&counts, 0, st_line_without_comma(line)) > 0) {
+            --*st_map_at(&counts, 0, st_line_without_comma(line));
+        } else if (line.n > 0) {
+            st_buf_add_text(out, prefix);
+            st_buf_add_line(out, line);
+        }
+    }
+    return st_map_release(&counts) && !out->failed;
+}

@@ -1,0 +1,181 @@
+/*
+ * recent_texts.c - finds the recent text of a file that a save is nearest to.
+ *
+ * It goes back through the file's changes (arrivals.h) for as long as the save lacks them. A writer that has one change
+ * has seen all earlier ones, so most saves cost one comparison.
+ */
+#include "api/files/saves/recent_texts.h"
+
+#include "api/files/decision/line_likeness.h"
+#include "api/files/list/grant_marks.h"
+#include "api/files/saves/arrivals.h"
+#include "api/files/versions/common_entries.h"
+#include "api/files/versions/stored_text.h"
+
+struct text_search {
+    struct st_tracked *t;
+    struct st_observation *seen;
+    struct st_file_facts *f;
+    struct st_buf
+        after; /* the text after the change that comes next, unless that is the shown one */
+    bool is_first;
+};
+
+/* Removing a version is how a writer settles a conflict. */
+static bool settles_conflict(const struct st_conflicts *all, const struct st_file_facts *f)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        for (size_t k = 0; k < all->list[i]->version_count; k++) {
+            struct st_str lines = all->list[i]->versions[k].shown;
+            bool was_shown =
+                lines.n > 0 && memmem(f->shown_text.p, f->shown_text.n, lines.p, lines.n) != NULL;
+            if (was_shown && memmem(f->text.p, f->text.n, lines.p, lines.n) == NULL)
+                return true;
+        }
+    }
+    return false;
+}
+
+static bool is_no_file(struct st_recent_text text)
+{
+    return text.edits == 0 && text.saved == 0;
+}
+
+/* A file of another name is usually replaced on purpose. */
+static bool may_be_begun_twice(const char *path)
+{
+    return st_name_has_date(path) && st_format_of(path) != ST_FORMAT_JSON;
+}
+
+/* Two writers that begin a note may give it the same title. */
+static void add_common_title(const struct st_file_facts *f, struct st_buf *out)
+{
+    enum st_format format = st_format_of(f->path);
+    struct st_str title = st_title_line(format, f->text);
+    if (title.n > 0 && st_str_equal(title, st_title_line(format, f->shown_text)))
+        st_buf_add_line(out, title);
+}
+
+static int judge(struct text_search *x, const struct st_buf *older, struct st_str newer,
+                 struct st_nearest *out)
+{
+    struct st_nearest_texts texts = {x->f->path, st_buf_str(older), newer, x->f->text};
+    return !older->failed && st_nearest_judge(&texts, out) ? STRATA_OK : st_lib_no_memory(x->t->s);
+}
+
+static bool is_nearer(enum st_nearness nearness)
+{
+    return nearness == ST_NEAR_OLDER || nearness == ST_NEAR_PERHAPS_OLDER ||
+           nearness == ST_NEAR_EQUALS_OLDER;
+}
+
+/* The text before that arrival is the nearest one so far if the save also lacks all changes since, taken together.
+ * May take `step`. */
+static int try_text(struct text_search *x, struct st_recent_change change,
+                    const struct st_buf *before, struct st_nearest *step)
+{
+    if (!x->is_first) {
+        st_nearest_release(step);
+        int code = judge(x, before, x->f->shown_text, step);
+        if (code != STRATA_OK || !is_nearer(step->nearness))
+            return code;
+    }
+
+    /* Agents also replace a note that has grown. So the save must have its title, and the others may only have
+     * appended to it. */
+    if (is_no_file(change.before) && !x->is_first) {
+        bool has_other_title =
+            before->n == 0 && st_title_line(st_format_of(x->f->path), x->f->shown_text).n > 0;
+        bool has_only_grown = st_text_has_prefix(x->f->shown_text, st_buf_str(&x->after));
+        if (step->shares_lines || has_other_title || !has_only_grown)
+            return STRATA_OK;
+    }
+
+    st_nearest_release(&x->seen->verdict);
+    x->seen->verdict = *step;
+    *step = (struct st_nearest){0};
+    x->f->nearest = (struct st_nearest_facts){&x->seen->verdict, change.before.edits,
+                                              change.before.saved, .arrived_ms = change.arrived_ms};
+    return STRATA_OK;
+}
+
+/* The agent whose command finds a save is usually its writer, and knows a change that it has just made itself. */
+static bool is_by_finder(const struct text_search *x, struct st_recent_change change)
+{
+    const struct st_tracked *t = x->t;
+    const struct st_run *latest = st_document_run(&t->text, t->now.latest.id);
+    bool is_latest = change.before.saved == 0 && change.before.edits + 1 == t->now.edits;
+    return is_latest && latest != NULL && latest->replica == st_log_writer(&t->s->log).replica &&
+           st_str_equal(latest->agent, st_str_of(t->s->agent));
+}
+
+static int go_back(struct text_search *x, struct st_recent_change change, bool *goes_on)
+{
+    ST_AUTO(st_buf_release) struct st_buf before = st_buf_new();
+    ST_AUTO(st_nearest_release) struct st_nearest step = {0};
+    int code = st_tracked_read_recent_text(x->t, change.before, &before, goes_on);
+    if (code != STRATA_OK || !*goes_on)
+        return code;
+
+    if (is_no_file(change.before))
+        add_common_title(x->f, &before);
+    code = judge(x, &before, x->is_first ? x->f->shown_text : st_buf_str(&x->after), &step);
+    if (code != STRATA_OK)
+        return code;
+
+    enum st_nearness nearness = step.nearness;
+    bool is_unclear = nearness == ST_NEAR_PERHAPS_OLDER || nearness == ST_NEAR_NEITHER;
+    if (is_unclear && is_by_finder(x, change)) {
+        *goes_on = false;
+        return STRATA_OK;
+    }
+
+    /* A text from before a line was added lacks it too, so a removal does not show what the writer has seen. Who
+     * replaces the lines of a save of this machine is probably its writer. */
+    bool is_arrival = change.arrived_ms != 0;
+    bool is_seen = nearness == ST_NEAR_NEWER && step.shares_lines;
+    bool ends_at_save = !is_arrival && is_unclear;
+    bool is_merge = change.before.saved != 0; /* what it has added, the file may have had before */
+    *goes_on = (!is_seen || is_merge) && !ends_at_save && nearness != ST_NEAR_EQUALS_OLDER;
+
+    bool is_possible = !is_no_file(change.before) || may_be_begun_twice(x->f->path);
+    bool may_be_unseen = is_no_file(change.before) ? nearness == ST_NEAR_OLDER
+                                                   : !is_seen && nearness != ST_NEAR_BOTH;
+    if (is_arrival && may_be_unseen)
+        x->f->seen_edits = change.before.edits;
+    if (is_arrival && is_possible && is_nearer(nearness))
+        code = try_text(x, change, &before, &step);
+
+    st_buf_release(&x->after);
+    x->after = before;
+    before = st_buf_new();
+    x->is_first = false;
+    return code;
+}
+
+int st_tracked_find_nearest(struct st_tracked *t, struct st_observation *seen,
+                            struct st_file_facts *f)
+{
+    struct st_arrivals all = st_arrivals_of(t->e);
+    f->seen_edits = f->shown.edits;
+    if (!f->has_shown || all.change_count == 0 || st_stored_is_binary(f->text) ||
+        settles_conflict(&t->conflicts, f))
+        return STRATA_OK;
+
+    /* Whoever gets a lock or a key reads the files afterwards. */
+    struct st_grant_times grants = st_grant_marks_read(t->s);
+    size_t first = all.change_count;
+    for (size_t i = all.change_count; i-- > 0;)
+        if (all.changes[i].arrived_ms > grants.turn_ms)
+            first = i;
+
+    struct text_search x = {t, seen, f, st_buf_new(), .is_first = true};
+    int code = STRATA_OK;
+    bool goes_on = true;
+    for (size_t i = all.change_count; code == STRATA_OK && goes_on && i-- > first;)
+        code = go_back(&x, all.changes[i], &goes_on);
+
+    f->nearest.precedes_claim = f->nearest.arrived_ms <= grants.latest_ms;
+    st_buf_release(&x.after);
+    return code;
+}

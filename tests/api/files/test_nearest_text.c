@@ -1,0 +1,101 @@
+/* test_nearest_text.c - which of two texts a save was made from. In the rows, "|" ends a line. */
+#include "api/files/decision/nearest_text.h"
+
+#include "base/util/text_scan.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+
+#define SEEN    ST_NEAR_NEWER
+#define MERGES  ST_NEAR_OLDER
+#define UNCLEAR ST_NEAR_PERHAPS_OLDER
+
+/* clang-format off */
+static const struct row {
+    const char *name, *path, *older, *newer, *save;
+    enum st_nearness nearness;
+    const char *gone; /* NULL: it does not matter */
+    const char *base; /* NULL: the save undoes no removal */
+} rows[] = {
+    {"two additions", "M.md", "idle|", "idle|paid|", "idle|tea|", MERGES, "paid|", NULL},
+    {"an addition and a removal", "M.md", "a|b|c|", "a|b|c|paid|", "a|c|", MERGES, "paid|", NULL},
+    {"a tick", "M.md", "- [ ] pay|", "- [x] pay|", "- [ ] pay|- [ ] cook|", MERGES, "- [x] pay|", NULL},
+    {"a status that recurs", "M.md", "one|open|ann|two|open|", "one|done|ann|two|open|", "one|open|ann|two|done|", MERGES, NULL, NULL},
+    {"one heading", "M.md", "idle|", "idle|## Monday|paid|", "idle|## Monday|tea|", MERGES, "paid|", NULL},
+    {"lines with a time", "M.md", "idle|", "idle|- 10:01 all is well|", "idle|- 10:02 all is well|", MERGES, NULL, NULL},
+    {"entries with a time", "M.md", "idle|", "idle|## Check|At 7:15|warm|dry|", "idle|## Check|At 7:45|warm|dry|", MERGES, NULL, NULL},
+    {"events", "l.jsonl", "{}|", "{}|{\"at\":1,\"ok\":true}|", "{}|{\"at\":2,\"ok\":true}|", MERGES, NULL, NULL},
+    {"two values on one line", "s.json", "{\"a\": 1, \"b\": 1}|", "{\"a\": 2, \"b\": 1}|", "{\"a\": 1, \"b\": 2}|", MERGES, NULL, NULL},
+
+    {"the save has the line", "M.md", "idle|", "idle|paid|", "idle|paid|tea|", SEEN, "", NULL},
+    {"it moves the line", "M.md", "idle|", "idle|paid|", "paid|idle|tea|", SEEN, "", NULL},
+    {"it ticks the line", "M.md", "idle|", "idle|- [ ] pay the rent|", "idle|- [x] pay the rent|", SEEN, "", NULL},
+    {"it extends the line", "M.md", "idle|", "idle|- tea|", "idle|- tea, but only green|", SEEN, "", NULL},
+    {"it corrects the line", "M.md", "idle|", "idle|the dentist is on Monday|", "idle|the dentist is on Friday|", SEEN, "", NULL},
+    {"it changes a row with an id", "l.jsonl", "{}|", "{}|{\"id\":7,\"n\":1}|", "{}|{\"id\": 7, \"n\": 2}|", SEEN, "", NULL},
+    {"it has the removal", "M.md", "idle|due|", "idle|", "idle|tea|", SEEN, "", NULL},
+    {"it removes one of two new lines", "M.md", "idle|", "idle|paid|sent|", "idle|sent|", SEEN, "", NULL},
+    {"it adds a replaced line again", "M.md", "idle|due|", "idle|paid|", "idle|paid|due|", SEEN, "", NULL},
+    {"it has one of two changes", "M.md", "idle|", "new|idle|paid|", "new|idle|tea|", SEEN, NULL, NULL},
+
+    {"empty lines", "M.md", "idle|", "idle||", "idle|tea|", ST_NEAR_BOTH, "", NULL},
+    {"a status is set back", "M.md", "idle|", "running|", "idle|", ST_NEAR_EQUALS_OLDER, NULL, NULL},
+    {"an entry is consumed", "M.md", "idle|", "idle|paid|", "idle|", ST_NEAR_EQUALS_OLDER, "paid|", NULL},
+    {"a line is replaced in place", "M.md", "top|idle|", "top|running|", "top|failed|tea|", ST_NEAR_NEITHER, "", NULL},
+    {"a job generates the file", "s.json", "{\"a\": 1, \"b\": 1, \"c\": 1}|", "{\"a\": 2, \"b\": 2, \"c\": 2}|", "{\"a\": 3, \"b\": 3, \"c\": 1}|", ST_NEAR_NEITHER, NULL, NULL},
+    {"the file is rewritten", "M.md", "a|b|c|d|", "a|b|new|c|d|", "other|", ST_NEAR_NEITHER, NULL, NULL},
+
+    {"both change a stamp", "M.md", "at 1|idle|", "at 2|idle|paid|", "at 3|idle|tea|", UNCLEAR, "paid|", NULL},
+    {"a key is dropped", "s.json", "{\"run\": 1}|", "{\"run\": 2, \"mail\": 7}|", "{\"run\": 3}|", UNCLEAR, "\"mail\": 7|", NULL},
+    {"another number", "M.md", "idle|", "idle|the port is 8080|", "idle|the port is 9090|", UNCLEAR, "the port is 8080|", NULL},
+    {"another value of a new label", "M.md", "idle|", "idle|owner: ann|", "idle|owner: christopher|", UNCLEAR, NULL, NULL},
+    {"its passage is rewritten", "M.md", "a|b|c|d|1|2|3|", "a|b|c|d|1|2|new|3|", "a|b|c|d|other|", UNCLEAR, "new|", NULL},
+
+    {"a removal is not repeated", "M.md", "a|  due|b|", "a|b|paid|", "tea|a|  due|b|", MERGES, "paid|", "a|b|"},
+    {"nor is one in JSON", "s.json", "[1, 2]|", "[2]|", "[1, 2, 3]|", UNCLEAR, "", "[1, 2]|"},
+};
+/* clang-format on */
+
+static struct st_buf text_of(const char *row)
+{
+    struct st_buf text = st_buf_new();
+    for (; row != NULL && *row != '\0'; row++)
+        st_buf_add_char(&text, *row == '|' ? '\n' : *row);
+    return text;
+}
+
+static void assert_text(struct st_buf *text, const char *row)
+{
+    ST_AUTO(st_buf_release) struct st_buf wanted = text_of(row);
+    assert_string_equal(st_buf_text(text), st_buf_text(&wanted));
+}
+
+static void judge_row(void **state)
+{
+    const struct row *row = *state;
+    ST_AUTO(st_buf_release)
+    struct st_buf older = text_of(row->older),
+                  newer = text_of(row->newer), save = text_of(row->save);
+    ST_AUTO(st_nearest_release) struct st_nearest verdict;
+    struct st_nearest_texts texts = {row->path, st_buf_str(&older), st_buf_str(&newer),
+                                     st_buf_str(&save)};
+    assert_true(st_nearest_judge(&texts, &verdict));
+
+    assert_int_equal(verdict.nearness, row->nearness);
+    assert_int_equal(verdict.undoes_removal, row->base != NULL);
+    assert_text(&verdict.base, row->base != NULL ? row->base : row->older);
+    if (row->gone != NULL)
+        assert_text(&verdict.gone, row->gone);
+}
+
+int main(void)
+{
+    enum { ROW_COUNT = sizeof rows / sizeof *rows };
+    struct CMUnitTest tests[ROW_COUNT];
+    for (size_t i = 0; i < ROW_COUNT; i++)
+        tests[i] = (struct CMUnitTest){
+            .name = rows[i].name, .test_func = judge_row, .initial_state = (void *)&rows[i]};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
