@@ -75,9 +75,9 @@ static void assert_text(struct st_buf *text, const char *row)
 static void judge_row(void **state)
 {
     const struct row *row = *state;
-    ST_AUTO(st_buf_release)
-    struct st_buf older = text_of(row->older),
-                  newer = text_of(row->newer), save = text_of(row->save);
+    ST_AUTO(st_buf_release) struct st_buf older = text_of(row->older);
+    ST_AUTO(st_buf_release) struct st_buf newer = text_of(row->newer);
+    ST_AUTO(st_buf_release) struct st_buf save = text_of(row->save);
     ST_AUTO(st_nearest_release) struct st_nearest verdict;
     struct st_nearest_texts texts = {row->path, st_buf_str(&older), st_buf_str(&newer),
                                      st_buf_str(&save)};

@@ -14,9 +14,9 @@
 static int merge_offer(struct st_tracked *t, struct st_offer offer, struct st_conflicts *conflicts,
                        struct st_buf *text)
 {
-    ST_AUTO(st_buf_release)
-    struct st_buf older = st_buf_new(),
-                  newer = st_buf_new(), base = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf older = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf newer = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf base = st_buf_new();
     bool is_known;
     int code = st_tracked_read_recent_text(t, offer.older, &older, &is_known);
     if (code == STRATA_OK && is_known)
