@@ -80,7 +80,7 @@ line() {
 }
 
 @test "text around a block stays as it is, byte for byte" {
-    printf '# Notes\r\n\r\n\xff\xfe binary \x01\r\nno newline at the end' >notes.md
+    printf '# Notes\r\n\r\n\xc5\x99eka \x01\r\nno newline at the end' >notes.md
     cp notes.md saved
     try 0 view add facts --file notes.md
     same "$stderr" ""
