@@ -32,6 +32,7 @@ static const struct row {
     {"the save has the line", "M.md", "idle|", "idle|paid|", "idle|paid|tea|", SEEN, "", NULL},
     {"it moves the line", "M.md", "idle|", "idle|paid|", "paid|idle|tea|", SEEN, "", NULL},
     {"it ticks the line", "M.md", "idle|", "idle|- [ ] pay the rent|", "idle|- [x] pay the rent|", SEEN, "", NULL},
+    {"it ticks and extends the line", "M.md", "idle|", "idle|- [ ] pay|", "idle|- [x] pay (done on 5 May, 12 euros)|", SEEN, "", NULL},
     {"it extends the line", "M.md", "idle|", "idle|- tea|", "idle|- tea, but only green|", SEEN, "", NULL},
     {"it corrects the line", "M.md", "idle|", "idle|the dentist is on Monday|", "idle|the dentist is on Friday|", SEEN, "", NULL},
     {"it changes a row with an id", "l.jsonl", "{}|", "{}|{\"id\":7,\"n\":1}|", "{}|{\"id\": 7, \"n\": 2}|", SEEN, "", NULL},

@@ -75,6 +75,13 @@ static struct st_str id_of(struct st_str row)
     return st_line_trim(st_take_until(&member, '}'));
 }
 
+/* The text of a list item behind its checkbox, whose "x" would count as a word. */
+static struct st_str without_checkbox(struct st_str line)
+{
+    bool has_box = line.n > 5 && line.p[1] == ' ' && line.p[2] == '[' && line.p[4] == ']';
+    return has_box ? st_text_from(line, 5) : line;
+}
+
 /* Whether `text` has the words of `part` in their order, and begins with the same one. */
 static bool has_words_of(struct st_str part, struct st_str text)
 {
@@ -106,7 +113,7 @@ enum st_line_likeness st_line_likeness(enum st_format format, struct st_str old,
 {
     if (format == ST_FORMAT_JSON_LINES && id_of(old).n > 0)
         return st_str_equal(id_of(old), id_of(new)) ? ST_LINE_CORRECTS : ST_LINES_DIFFER;
-    if (has_words_of(old, new))
+    if (has_words_of(without_checkbox(old), without_checkbox(new)))
         return ST_LINE_CORRECTS;
 
     /* The entries of a log resemble each other. Their numbers and times tell them apart. */

@@ -59,6 +59,18 @@ write_tool() { # write_tool FILE LINE...
     text_is b/status.md '# Status|call Ida'
 }
 
+@test "an equal heading in another file does not make the missing lines count as moved" {
+    put a/log.md '# Log'
+    syncs a b
+    printf '%s\n' '## Monday' '- passport expires' '- disk replaced' >>b/status.md
+    syncs b a
+    printf '%s\n' '## Monday' unrelated >>a/log.md
+    write_tool a/status.md '# Status' busy idle
+    syncs a b
+    text_is b/status.md '# Status|busy|idle|## Monday|- passport expires|- disk replaced'
+    same "$(guesses a)" merged
+}
+
 @test "two machines begin one daily note" {
     put b/2027-01-05.md '# Tuesday' '' '- The backup failed.'
     put b/2027-01-06.md '# Wednesday' '' '- one' '- two' '- three'
