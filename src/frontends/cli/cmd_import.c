@@ -11,6 +11,7 @@
 #include "base/util/text_encoding.h"
 #include "engine/causal/task.h"
 #include "frontends/cli/common/cli.h"
+#include "frontends/cli/common/import_place.h"
 #include "frontends/cli/common/shared_tasks.h"
 #include "frontends/cli/coordination/cli_ledger.h"
 #include "frontends/cli/facts/import_items.h"

@@ -6,6 +6,7 @@
 #include "engine/core/own_entities.h"
 #include "engine/core/stored_phrases.h"
 #include "engine/markdown/task_words.h"
+#include "frontends/cli/common/import_place.h"
 #include "frontends/cli/import_table.h"
 #include "runner/planner/plan_edits.h"
 
@@ -113,13 +114,6 @@ static void note_unknown(struct import *im, const struct st_import_report *task)
 }
 
 /* --- all tasks -------------------------------------------------------------------------------- */
-
-const char *cli_import_place(struct cli *c, const char *file, const char *inner, size_t line)
-{
-    if (inner != NULL)
-        file = cli_format(c, "%s%s%s", file, out_ends_with(file, "/") ? "" : "/", inner);
-    return line > 0 ? cli_format(c, "%s, line %zu", file, line) : file;
-}
 
 void cli_import_tell_unread(struct cli *c, const char *file, const struct import *im, size_t first)
 {

@@ -32,8 +32,6 @@ size_t cli_import_tell_surprises(struct cli *c, const struct import *im,
                                  const struct import_changes *changes);
 /* The name of the plan in this file: its path, within the worktree from the top. */
 const char *cli_import_path_name(struct cli *c, const char *path, struct import *im);
-/* "tasks.md, line 3". `inner` is a file within the directory, or NULL. `line` may be 0. */
-const char *cli_import_place(struct cli *c, const char *file, const char *inner, size_t line);
 /* Notes the unread lines, from this one in their list on. */
 void cli_import_tell_unread(struct cli *c, const char *file, const struct import *im, size_t first);
 /* The field `unread` of the answer. */

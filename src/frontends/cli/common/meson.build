@@ -3,6 +3,7 @@ program_sources += files(
   'client_paths.c',
   'git_call.c',
   'git_driver_setup.c',
+  'import_place.c',
   'option_values.c',
   'output.c',
   'remote_open.c',

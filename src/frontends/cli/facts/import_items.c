@@ -6,8 +6,8 @@
 
 #include "actions/import_export/items.h"
 #include "base/os/file_io.h"
+#include "frontends/cli/common/import_place.h"
 #include "frontends/cli/common/shared_tasks.h"
-#include "frontends/cli/import_tasks.h"
 
 #include <stdlib.h>
 
