@@ -22,6 +22,7 @@ static const struct row {
     {"two additions", "M.md", "idle|", "idle|paid|", "idle|tea|", MERGES, "paid|", NULL},
     {"an addition and a removal", "M.md", "a|b|c|", "a|b|c|paid|", "a|c|", MERGES, "paid|", NULL},
     {"a tick", "M.md", "- [ ] pay|", "- [x] pay|", "- [ ] pay|- [ ] cook|", MERGES, "- [x] pay|", NULL},
+    {"the only line is changed", "M.md", "state: idle|", "state: idle|paid|", "state: busy|", MERGES, "paid|", NULL},
     {"a status that recurs", "M.md", "one|open|ann|two|open|", "one|done|ann|two|open|", "one|open|ann|two|done|", MERGES, NULL, NULL},
     {"one heading", "M.md", "idle|", "idle|## Monday|paid|", "idle|## Monday|tea|", MERGES, "paid|", NULL},
     {"lines with a time", "M.md", "idle|", "idle|- 10:01 all is well|", "idle|- 10:02 all is well|", MERGES, NULL, NULL},
@@ -47,6 +48,7 @@ static const struct row {
     {"a line is replaced in place", "M.md", "top|idle|", "top|running|", "top|failed|tea|", ST_NEAR_NEITHER, "", NULL},
     {"a job generates the file", "s.json", "{\"a\": 1, \"b\": 1, \"c\": 1}|", "{\"a\": 2, \"b\": 2, \"c\": 2}|", "{\"a\": 3, \"b\": 3, \"c\": 1}|", ST_NEAR_NEITHER, NULL, NULL},
     {"the file is rewritten", "M.md", "a|b|c|d|", "a|b|new|c|d|", "other|", ST_NEAR_NEITHER, NULL, NULL},
+    {"a short file is replaced", "M.md", "- pictures|", "- pictures|- feeds|", "- publishing|", ST_NEAR_NEITHER, NULL, NULL},
 
     {"both change a stamp", "M.md", "at 1|idle|", "at 2|idle|paid|", "at 3|idle|tea|", UNCLEAR, "paid|", NULL},
     {"a key is dropped", "s.json", "{\"run\": 1}|", "{\"run\": 2, \"mail\": 7}|", "{\"run\": 3}|", UNCLEAR, "\"mail\": 7|", NULL},
