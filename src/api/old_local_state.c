@@ -1,11 +1,11 @@
 /*
- * old_local_state.c - see old_local_state.h.
+ * old_local_state.c - see api/internal/old_local_state.h.
  *
  * Each step writes the new form durably before it removes the old one, and may run twice, also in two processes at
  * once. The mark comes last, so the next command repeats whatever has failed or was killed. A sandbox may hide the
  * user's directory, so that has a mark of its own.
  */
-#include "api/old_local_state.h"
+#include "api/internal/old_local_state.h"
 
 #include "api/commits/worktree_state.h"
 #include "api/files/disk/writer_marks.h"
@@ -21,9 +21,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
-
-/* In the state directory, and in the user's: nothing old is left there. */
-#define MARK_FILE "migrated"
 
 struct migration {
     const char *root;      /* the state directory, or the user's */
@@ -307,7 +304,7 @@ static bool migrate_user(struct migration *m)
 
 static void migrate_once(struct migration *m, bool (*migrate)(struct migration *m))
 {
-    struct st_pathname mark = st_path_in(m->root, MARK_FILE);
+    struct st_pathname mark = st_path_in(m->root, ST_MIGRATED_FILE);
     if (m->checks_again)
         (void)st_file_remove(mark.text);
     if (!st_exists(mark.text) && st_is_directory(m->root) && migrate(m))

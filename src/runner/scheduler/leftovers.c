@@ -5,6 +5,7 @@
 #include "actions/machine/machine_files.h"
 #include "api/commits/git_tree.h"
 #include "api/internal/merge_queue.h"
+#include "api/internal/old_local_state.h"
 #include "base/util/text_scan.h"
 #include "runner/scheduler/unused_worktrees.h"
 
@@ -173,6 +174,9 @@ static bool serves_others(struct leftover_walk *w, const char *home,
     json_auto_t *names = tree_names_in(home);
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));
+        if (strcmp(name, ST_MIGRATED_FILE) == 0)
+            continue;
+
         struct st_pathname folder = st_path_in(home, "%s", name);
         bool is_spare = strcmp(name, "slots") == 0 ? try_locks(w, folder.text, "", "", false)
                                                    : has_only_own(folder.text, own);
@@ -186,6 +190,7 @@ static bool serves_others(struct leftover_walk *w, const char *home,
 static void remove_home(const char *home)
 {
     st_tree_remove(st_path_in(home, "slots").text);
+    (void)st_file_remove(st_path_in(home, ST_MIGRATED_FILE).text);
 
     json_auto_t *names = tree_names_in(home);
     for (size_t i = 0; i < json_array_size(names); i++)

@@ -4,6 +4,9 @@
 
 #include "base/os/file_io.h"
 
+/* In the state directory, and in the user's: nothing old is left there. */
+#define ST_MIGRATED_FILE "migrated"
+
 /* After the first time, this costs two looks at a file, unless it `checks_again`, as it must after a restore.
  * It fails only if a kept worktree's state stays unreadable although it may be written. `run` would take that
  * worktree for an unfinished one, and create it afresh. */
