@@ -2,6 +2,7 @@
 #include "api/earlier_job.h"
 
 #include "api/coordination/unsent_results.h"
+#include "api/internal/old_local_state.h"
 #include "api/internal/service_local_reports.h"
 #include "api/workspace.h"
 #include "base/git/git.h"
@@ -101,7 +102,7 @@ static const char *const replica_parts[] = {
     "log", "snapshot", "archive", "quarantine", "strong", "cluster", "index*.db*", "page", "witness",
     "unused", "volume", "version", "names", "waiting", "arriving", "mend", "mended", "schedule",
     "failed-commands", "once-tools", "once-tools.seal", "redactions", "redacted", "redact-cluster",
-    "rewritten", "dropped",
+    "rewritten", "dropped", ST_MIGRATED_FILE,
     /* files and remotes */
     "views", "reads", "memory-files", "sync", "joining", "shared-folder", "left",
     /* agents */

@@ -454,6 +454,7 @@ has_no_token() { # has_no_token TEXT
     git remote set-url origin "http://job:demo-token-2@$HUB"
     printf 'origin\thttp://job:demo-token-1@%s\tledger\n' "$HUB" >.git/strata/sync/remotes
     echo "0 0 0 http://job:demo-token-1@$HUB" >.git/strata/sync/sent-0
+    rm .git/strata/migrated # 0.7.0 had no such mark
     try 0 backup "$TOP/backup.tar.gz"
     hasnt "$(tar -xOf "$TOP/backup.tar.gz" | tr -d '\0')" demo-token
     effect 0 mail
