@@ -135,7 +135,11 @@ web_branches() {
     GIT_AUTHOR_DATE="$(($(date +%s) - 60)) +0000" publish web
     pull a
     exchange
-    sed -i '/rent/d; s/train/bus/' a/notes.md
+
+    # One save with both changes would look like one from before the arrival.
+    sed -i /rent/d a/notes.md
+    exchange
+    sed -i s/train/bus/ a/notes.md
     publish a
     pull web
     git -C web cherry-pick HEAD^
