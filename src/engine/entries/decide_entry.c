@@ -268,6 +268,18 @@ static void ask_about_count(struct st_merging *m, struct st_placed *parent,
     add_clash(m, ST_CLASH_COUNT, ST_B, nodes);
 }
 
+/* Of two different values. ST_BASE: nothing tells. */
+static int side_of_newer_value(struct st_merging *m,
+                               const struct st_node *const nodes[ST_TEXT_COUNT])
+{
+    const struct st_node *old = nodes[ST_BASE];
+    if (old != NULL && old->hash == nodes[ST_A]->hash)
+        return ST_B;
+    if (old != NULL && old->hash == nodes[ST_B]->hash)
+        return ST_A;
+    return later_timestamp(m, nodes);
+}
+
 void st_decide_entry(struct st_merging *m, struct st_placed *parent,
                      const struct st_node *const nodes[ST_TEXT_COUNT])
 {
@@ -287,12 +299,8 @@ void st_decide_entry(struct st_merging *m, struct st_placed *parent,
     } else if (has_two_counts && a->holds == ST_HOLDS_VALUE) {
         ask_about_count(m, parent, nodes);
         return;
-    } else if (is_same_value) {
-        side = ST_A;
-    } else if (old != NULL && (old->hash == a->hash || old->hash == b->hash)) {
-        side = old->hash == a->hash ? ST_B : ST_A;
     } else {
-        side = later_timestamp(m, nodes);
+        side = is_same_value ? ST_A : side_of_newer_value(m, nodes);
     }
 
     if (side != ST_BASE) {

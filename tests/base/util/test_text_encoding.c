@@ -9,7 +9,7 @@
 
 #define BYTES(literal)                                                                             \
     {                                                                                              \
-        literal, sizeof literal - 1                                                                \
+        (literal), sizeof(literal) - 1                                                             \
     }
 
 static void assert_comes_back(struct st_str file, struct st_str text, size_t bad_line)
