@@ -17,8 +17,9 @@ static json_t *title_of(const struct st_format_status *status)
     size_t named = MIN(status->laggard_count, TITLE_NAMES_MAX);
     for (size_t i = 0; i < named; i++) {
         const struct st_laggard *one = &status->laggards[i];
-        st_buf_printf(&names, "%s%s%s", i > 0 ? ", " : "", one->is_job ? "the job " : "",
-                      one->name);
+        const char *separator = i > 0 ? ", " : "";
+        const char *kind = one->is_job ? "the job " : "";
+        st_buf_printf(&names, "%s%s%s", separator, kind, one->name);
     }
     if (named < status->laggard_count)
         st_buf_printf(&names, " and %zu more", status->laggard_count - named);
@@ -71,7 +72,9 @@ static void show_laggard(struct found_case *c, const json_t *one)
         line = out_json_line("%s has not reported the new version", name);
 
     bool is_job = json_is_true(json_object_get(one, "job"));
-    case_show(c, is_job ? "job" : "machine", line != NULL ? json_string_value(line) : name);
+    const char *label = is_job ? "job" : "machine";
+    const char *text = line != NULL ? json_string_value(line) : name;
+    case_show(c, label, text);
 }
 
 void format_case_describe(struct found_case *c)

@@ -128,7 +128,9 @@ static enum st_line_ending usual_ending(struct st_str s)
         lines += s.p[i] == '\n';
         crlf += s.p[i] == '\n' && i > 0 && s.p[i - 1] == '\r';
     }
-    return lines == 0 ? ST_ENDING_CR : 2 * crlf >= lines ? ST_ENDING_CRLF : ST_ENDING_LF;
+    if (lines == 0)
+        return ST_ENDING_CR;
+    return 2 * crlf >= lines ? ST_ENDING_CRLF : ST_ENDING_LF;
 }
 
 struct st_str st_text_to_utf8(struct st_str bytes, struct st_text_form *form, struct st_buf *store)
