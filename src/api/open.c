@@ -244,6 +244,7 @@ void strata_close(strata *s)
     st_log_close(&s->log);
     st_read_scratch_release(&s->read);
     st_arena_reset(&s->arena);
+    st_arena_reset(&s->masked);
     free(s->names);
     free(s->held.list);
     free(s->dir);

@@ -365,17 +365,6 @@ int st_remote_helper_allow(strata *s, const char *remote)
     return is_listed ? STRATA_OK : st_lib_fail_system(s, -errno, "write", path.text);
 }
 
-bool st_ledger_leaves_machine(strata *s)
-{
-    if (s == NULL || strata_ledger_is_shared(s))
-        return true;
-
-    char *consents = st_sync_read_consents(s->log.dir);
-    bool is_synced = consents != NULL && strstr(consents, "\tledger") != NULL;
-    free(consents);
-    return is_synced;
-}
-
 struct st_ledger_home st_ledger_home_get(strata *s)
 {
     struct st_ledger_home out = {0};

@@ -5,6 +5,7 @@
 #include "actions/remote/remote_step.h"
 #include "base/os/env.h"
 #include "base/util/alloc.h"
+#include "engine/privacy/secret_formats.h"
 
 const strata_error *reach_last_error(strata *s)
 {
@@ -355,6 +356,7 @@ void reach_output_end(struct reach_output *output, bool succeeded)
     if (output->tail.n == 0)
         return;
 
+    st_secrets_mask(output->tail.p, output->tail.n);
     bool is_of_task = output->kind == STRATA_OUTPUT_TASK;
     struct remote_request step = step_of(is_of_task ? "work output" : "once output");
     step_text(&step, is_of_task ? "id" : "key", output->name);

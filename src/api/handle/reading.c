@@ -11,7 +11,7 @@ int st_lib_index_fault(strata *s, enum st_code code)
     return st_lib_hint(s, "run `strata doctor` to check the workspace's data");
 }
 
-static int lib_open_index(strata *s)
+int st_lib_open_index(strata *s)
 {
     struct st_fault fault;
     if (s->index == NULL && st_index_open(&s->index, &s->log, &fault) != ST_OK)
@@ -22,7 +22,7 @@ static int lib_open_index(strata *s)
 int st_lib_begin(strata *s)
 {
     st_arena_reset(&s->arena);
-    int opened = lib_open_index(s);
+    int opened = st_lib_open_index(s);
     if (opened != STRATA_OK)
         return opened;
     enum st_code code = st_index_begin(s->index);
@@ -62,7 +62,7 @@ int strata_idle(strata *s)
     ST_ENTER(s);
     if (s->log.read_only)
         return STRATA_OK;
-    int code = lib_open_index(s);
+    int code = st_lib_open_index(s);
     if (code != STRATA_OK)
         return code;
     enum st_code got = st_index_catch_up(s->index, 0);

@@ -22,9 +22,6 @@ static inline bool st_ledger_has_moved_away(strata *s)
     return home.is_sealed_for_it && !home.is_remote;
 }
 
-/* Whether other machines get what the ledger records: at once, or with the next sync. NULL stands for a server's. */
-bool st_ledger_leaves_machine(strata *s);
-
 /* It continues a sentence whose subject is the approval of the remote's URL. "": that would move nothing. */
 struct st_move_warning {
     char text[1024];

@@ -329,3 +329,19 @@ bool st_secret_next(struct st_str *rest, struct st_found_secret *out)
     }
     return false;
 }
+
+bool st_has_secret(struct st_str text)
+{
+    return st_secret_next(&text, &(struct st_found_secret){0});
+}
+
+void st_secrets_mask(char *text, size_t size)
+{
+    struct st_str rest = {text, size};
+    for (struct st_found_secret secret; st_secret_next(&rest, &secret);) {
+        char *found = text + (secret.text.p - text);
+        for (size_t i = 0; i < secret.text.n; i++)
+            if (found[i] != '\0' && found[i] != '\n')
+                found[i] = '*';
+    }
+}

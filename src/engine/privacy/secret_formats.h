@@ -11,5 +11,8 @@ struct st_found_secret {
 
 /* Takes the next secret off *rest, with all that precedes it. False: there is none. */
 bool st_secret_next(struct st_str *rest, struct st_found_secret *out);
+bool st_has_secret(struct st_str text);
+/* Overwrites each secret with asterisks. The size, the lines and the encoding of the text stay. */
+void st_secrets_mask(char *text, size_t size);
 
 #endif

@@ -34,8 +34,7 @@ json_t *notify_command(const struct notifier *n, const char *id)
     }
     st_buf_add_text(&line, " && strata pending");
 
-    struct st_str rest = st_str_of(id);
-    if (id != NULL && !st_secret_next(&rest, &(struct st_found_secret){0})) {
+    if (id != NULL && !st_has_secret(st_str_of(id))) {
         st_buf_add_char(&line, ' ');
         out_add_shell_word(&line, id);
     }
@@ -51,9 +50,8 @@ static void mask_secrets(json_t *value) // NOLINT(misc-no-recursion): events hav
         mask_secrets(json_array_get(value, i));
 
     char *text = (char *)json_string_value(value);
-    struct st_str rest = st_str_of(text);
-    for (struct st_found_secret secret; text != NULL && st_secret_next(&rest, &secret);)
-        memset(text + (secret.text.p - text), '*', secret.text.n);
+    if (text != NULL)
+        st_secrets_mask(text, strlen(text));
 }
 
 /* --- commands --------------------------------------------------------------------------------- */

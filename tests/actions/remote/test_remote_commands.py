@@ -105,7 +105,8 @@ class Output(RemoteWorld):
             self.assertEqual((b"ghp_" in shown, b"--private-output" in shown), (False, True))
 
             public = self.job("once", "--key", f"{key}-public", *command, status=status, env=env)
-            self.assertEqual(public.stderr.count(b"strata redact"), 1)
+            self.assertIn(b"ghp_", public.stdout)
+            self.assertNotIn(b"ghp_", self.local("--json", "op", "show", f"{key}-public").stdout)
 
     def test_a_message_stays_unread_until_it_is_printed(self) -> None:
         self.job("--agent", "ann", "beat")

@@ -16,9 +16,11 @@
 #include "api/internal/git_remotes.h"
 #include "api/internal/giving_up.h"
 #include "api/internal/ledger_home.h"
+#include "api/internal/record_screen.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/this_process.h"
 #include "base/util/alloc.h"
+#include "base/util/text_scan.h"
 #include "engine/privacy/secret_formats.h"
 #include "frontends/cli/common/typed_numbers.h"
 #include "runner/host/child.h"
@@ -98,7 +100,6 @@ struct once {
     bool means_nothing[256]; /* by exit status */
     bool cost_unknown;       /* a spend has failed, and may or may not have paid */
     bool refused;            /* our last run ended with such a status, and that is recorded */
-    bool has_warned;         /* of a secret in the output */
 
     /* Of our own run. */
     uint64_t token;
@@ -156,36 +157,45 @@ static void read_nothing(struct once *o, char *list)
  * output: `pending`, programs, and the replays of earlier versions. */
 #define PRIVATE_NOTE "strata: note: its output was not saved, because of --private-output\n"
 
-/* Each output passes here before it is saved. */
-static void warn_of_secret(struct once *o, struct st_str output)
-{
-    struct st_found_secret secret;
-    if (o->has_warned || !st_secret_next(&output, &secret) || !st_ledger_leaves_machine(o->c->s))
-        return;
+/* This one is the last line of the saved standard error, if standard output became private by itself. */
+#define SECRET_NOTE "strata: note: its output was not saved, because it seems to have a secret\n"
 
-    o->has_warned = true;
-    cli_warn(
-        o->c,
-        "the output of %s has what looks like %s, and goes to everyone who can read the shared "
-        "ledger; change the secret, remove it with `strata redact`, and use --private-output "
-        "from now on",
-        o->key, secret.kind);
+static bool becomes_private(const struct once *o, struct st_str output)
+{
+    return st_has_secret(output) && st_screen_is_on(o->c->s);
+}
+
+static bool became_private(const struct st_once_result *kept)
+{
+    struct st_str note = ST_STR(SECRET_NOTE);
+    return kept->out.n == 0 && kept->err.n >= note.n &&
+           st_str_equal(st_text_from(kept->err, kept->err.n - note.n), note);
 }
 
 static struct st_buf result_make(struct once *o, const struct child *child)
 {
     struct st_once_result kept = {child->process.status, child->cut, st_buf_str(&child->out),
                                   st_buf_str(&child->err)};
+    struct st_str note = ST_STR("");
     if (cli_given(o->c, &opt_private_output))
         kept = (struct st_once_result){.exit = kept.exit, .err = ST_STR(PRIVATE_NOTE)};
-    warn_of_secret(o, kept.out);
-    warn_of_secret(o, kept.err);
+
+    /* A program would take masked output for the real one. So later callers get none. */
+    if (becomes_private(o, kept.out)) {
+        cli_note(o->c, "the output of %s seems to have a secret, so it is not saved", o->key);
+        kept.out.n = 0;
+        note = ST_STR(SECRET_NOTE);
+    }
 
     struct st_buf result = {.alloc = st_alloc_libc()};
     st_buf_add_text(&result, cli_format(o->c, ST_ONCE_RESULT_OPENING "%d out=%zu err=%zu cut=%d\n",
-                                        kept.exit, kept.out.n, kept.err.n, kept.cut));
+                                        kept.exit, kept.out.n, kept.err.n + note.n, kept.cut));
     st_buf_add_str(&result, kept.out);
+    size_t err_at = result.n;
     st_buf_add_str(&result, kept.err);
+    if (!result.failed && st_screen_is_on(o->c->s))
+        st_secrets_mask(result.p + err_at, kept.err.n);
+    st_buf_add_str(&result, note);
     return result;
 }
 
@@ -204,6 +214,14 @@ static int replay(struct once *o, const strata_operation *op)
             cli_warn(o->c, OUT_RESULT_CUT);
         return 0;
     }
+    if (became_private(&k) && !cli_given(o->c, &opt_private_output))
+        return cli_error(o->c, STRATA_CONFLICT,
+                         "do not use another key; with --private-output, this call gives the exit "
+                         "code without the output",
+                         "not run again: %s ran %s (%s, exit %d), but its output was not saved, "
+                         "because it seems to have a secret",
+                         o->key, stamp, holder, k.exit);
+
     /* Scripts take one line of standard error for the note, and the rest for the command's. */
     const char *failed = "";
     if (k.exit != 0 && cli_given(o->c, &opt_nothing_on))
@@ -214,7 +232,8 @@ static int replay(struct once *o, const strata_operation *op)
                        "; if that exit code means that nothing happened, `--nothing-happened-on %d "
                        "--retry 0` lets a rerun retry future failures; for this one, %s",
                        k.exit, once_again(o->key).text);
-    bool is_private = k.out.n == 0 && st_str_equal(k.err, ST_STR(PRIVATE_NOTE));
+    bool is_private =
+        became_private(&k) || (k.out.n == 0 && st_str_equal(k.err, ST_STR(PRIVATE_NOTE)));
     cli_note(o->c, "not run again: %s ran %s (%s, exit %d)%s%s", o->key, stamp, holder, k.exit,
              is_private ? "" : "; this is its output", failed);
     fwrite(k.out.p, 1, k.out.n, stdout);
@@ -443,7 +462,6 @@ static int run(struct once *o, uint64_t token, int executor, uint64_t left_ms)
     end_if_asked(o, token, executor);
     st_attempt_will_start(o->c->s);
     bool succeeded = child_run(cli_host(o->c), &child);
-    warn_of_secret(o, st_buf_str(&output.tail)); /* a server gets it, however the run has ended */
     reach_output_end(&output, succeeded);
     int status = finish(o, token, executor, &child);
     if (o->request.budget != NULL)
@@ -493,10 +511,10 @@ static int answered(struct once *o, const strata_op_answer *a)
 /* The output of the check is the result. Only the form of result_make() can say that it was cut, or is private. */
 static bool record_check(struct once *o, const char *evidence, const struct child *check)
 {
-    if (!check->cut && !cli_given(o->c, &opt_private_output)) {
-        warn_of_secret(o, st_buf_str(&check->out));
-        return reach_op_checked(o->c->s, o->key, evidence, st_buf_str(&check->out)) == STRATA_OK;
-    }
+    struct st_str output = st_buf_str(&check->out);
+    bool is_private = cli_given(o->c, &opt_private_output) || becomes_private(o, output);
+    if (!check->cut && !is_private)
+        return reach_op_checked(o->c->s, o->key, evidence, output) == STRATA_OK;
 
     ST_AUTO(st_buf_release) struct st_buf result = result_make(o, check);
     if (result.failed)
@@ -701,8 +719,9 @@ const struct cli_command cli_once_commands[] = {
      "--pruned-ok, it exits with 0 and no output if the same command had succeeded.\n\n"
      "`strata op show` has the command and its last output. Both go into the ledger, and so to "
      "whoever can read that. --private leaves the command out. With --private-output, Strata saves "
-     "the output nowhere; later callers get the exit code, and a note on standard error. Without "
-     "it, Strata warns if output that seems to have a secret goes to a shared ledger.\n\n"
+     "the output nowhere; later callers get the exit code, and a note on standard error. If the "
+     "workspace has a remote, Strata masks secrets in the command and in standard error. Standard "
+     "output with a secret is not saved, and later callers exit with 113.\n\n"
      "If a run exits with a code listed in --nothing-happened-on, --retry starts a new run under "
      "the same key. The pauses double, up to about a minute. The earlier run may be that of an "
      "earlier call: then --retry 0 runs it one more time. What an operator rejected stays "

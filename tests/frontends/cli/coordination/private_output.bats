@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# private_output.bats - `once --private-output`, and the warning about a secret in saved output.
+# private_output.bats - `once --private-output`, and output that becomes private by itself.
 # shellcheck disable=SC2016,SC2154
 
 load ../../../support/helpers
@@ -62,23 +62,33 @@ token_is_nowhere() {
     token_is_nowhere
 }
 
-@test "a secret in output that leaves the machine gets one warning, and replays stay the same" {
-    prints_token 0 at-home true
-    same "$stderr" "$TOKEN"
-
-    person 0 sync origin --ledger --yes
-    prints_token 0 synced true
-    has "$stderr" "a GitHub token"
-
+@test "output with a secret becomes private once the workspace has a remote" {
     move_ledger 0
-    prints_token 0 public true --quiet
-    has "$stderr" "strata redact"
-    same "$(grep -c -e --private-output <<<"$stderr")" 1
-    prints_token 0 public true --quiet
+    prints_token 0 rotate true --quiet
     same "$output $stderr" "$TOKEN $TOKEN"
 
-    effect 0 harmless
-    same "$stderr" ""
+    prints_token 113 rotate true
+    same "$output" ""
+    has "$stderr" "exit 0), but its output was not saved"
+    prints_token 0 rotate true --private-output
+    same "$output" ""
+
+    for _ in first later; do
+        try 0 once --key complains -- sh -c 'echo fine; echo "bad $TOKEN" >&2'
+        same "$output" fine
+    done
+    has "$stderr" "bad ****"
+
+    # Only the output logs, which stay on this machine, have it.
+    try 0 redact - --dry-run --json <<<"$TOKEN"
+    json '.data.records + .data.ledger == 0'
+}
+
+@test "a workspace that has never had a remote replays a secret" {
+    mkdir "$BATS_TEST_TMPDIR/alone" && cd "$BATS_TEST_TMPDIR/alone" && strata init -q
+    prints_token 0 at-home true
+    prints_token 0 at-home true --quiet
+    same "$output $stderr" "$TOKEN $TOKEN"
 }
 
 @test "the stored form of a private result" {
