@@ -8,6 +8,13 @@
 #include <ctype.h>
 #include <sys/param.h>
 
+/* A correction of the spelling changes at most so many bytes. */
+#define SPELLING_SIZE_MAX 2
+/* A longer ID is random. */
+#define COUNTED_ID_SIZE_MAX 12
+/* This bounds the time for a long line. */
+#define COMPARED_WORDS_MAX 100
+
 /* In the pattern, 0 stands for any digit. */
 static bool starts_like(struct st_str text, const char *pattern)
 {
@@ -96,6 +103,28 @@ static bool has_words_of(struct st_str part, struct st_str text)
     return wanted.n == 0;
 }
 
+bool st_line_extends(struct st_str old, struct st_str new)
+{
+    return has_words_of(old, new) && !has_words_of(new, old);
+}
+
+void st_line_add_key(struct st_str line, struct st_buf *out)
+{
+    for (size_t i = 0; i < line.n; i++)
+        if (line.p[i] != ' ' && line.p[i] != '\t')
+            st_buf_add_char(out, line.p[i]);
+    st_buf_add_char(out, '\n');
+}
+
+void st_line_add_shape(struct st_str line, struct st_buf *out)
+{
+    line = without_checkbox(line);
+    for (size_t i = 0; i < line.n; i++)
+        if (line.p[i] != ' ' && !isdigit((unsigned char)line.p[i]))
+            st_buf_add_char(out, line.p[i]);
+    st_buf_add_char(out, '\n');
+}
+
 /* Takes off the start and the end that both lines have. */
 static void keep_difference(struct st_str *a, struct st_str *b)
 {
@@ -109,10 +138,33 @@ static void keep_difference(struct st_str *a, struct st_str *b)
     }
 }
 
+/* Whether `new` lacks at most one of the first words in which `old` differs, apart from numbers. */
+static bool keeps_words(struct st_str old, struct st_str new)
+{
+    struct st_str whole = new;
+    keep_difference(&old, &new);
+    size_t lost = 0;
+    for (size_t i = 0; i < COMPARED_WORDS_MAX && old.n > 0; i++) {
+        struct st_str word = st_take_prose_word(&old);
+        lost += !st_text_has_digit(word) && memmem(whole.p, whole.n, word.p, word.n) == NULL;
+    }
+    return lost <= 1;
+}
+
+/* Two writers that number their rows both take the next number. */
+static enum st_line_likeness likeness_by_id(struct st_str old, struct st_str new)
+{
+    struct st_str id = id_of(old);
+    if (!st_str_equal(id, id_of(new)))
+        return ST_LINES_DIFFER;
+    return id.n > COUNTED_ID_SIZE_MAX || keeps_words(old, new) ? ST_LINE_CORRECTS
+                                                               : ST_LINES_RESEMBLE;
+}
+
 enum st_line_likeness st_line_likeness(enum st_format format, struct st_str old, struct st_str new)
 {
     if (format == ST_FORMAT_JSON_LINES && id_of(old).n > 0)
-        return st_str_equal(id_of(old), id_of(new)) ? ST_LINE_CORRECTS : ST_LINES_DIFFER;
+        return likeness_by_id(old, new);
     if (has_words_of(without_checkbox(old), without_checkbox(new)))
         return ST_LINE_CORRECTS;
 
@@ -131,7 +183,10 @@ enum st_line_likeness st_line_likeness(enum st_format format, struct st_str old,
         format == ST_FORMAT_JSON || format == ST_FORMAT_JSON_LINES || format == ST_FORMAT_CSV;
     if (changes_number && is_data)
         return ST_LINES_DIFFER;
-    if (!changes_number && !is_data && 4 * changed < size)
+
+    /* Another word, such as a name, may as well make another entry. */
+    bool is_spelling = !changes_number && changed <= SPELLING_SIZE_MAX && 4 * changed < size;
+    if (is_spelling && !is_data)
         return ST_LINE_CORRECTS;
     return 2 * changed < size ? ST_LINES_RESEMBLE : ST_LINES_DIFFER;
 }

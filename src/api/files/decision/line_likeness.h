@@ -11,6 +11,13 @@ enum st_line_likeness {
 };
 
 enum st_line_likeness st_line_likeness(enum st_format format, struct st_str old, struct st_str new);
+/* Whether `new` has all words of `old`, and more. */
+bool st_line_extends(struct st_str old, struct st_str new);
+
+/* Appends the line without its spaces, which a formatter may change, and a newline. */
+void st_line_add_key(struct st_str line, struct st_buf *out);
+/* The same, but also without its digits and its checkbox. */
+void st_line_add_shape(struct st_str line, struct st_buf *out);
 
 /* The start of the line, up to its first colon that ends a word or a key of JSON. Empty: there is none. */
 struct st_str st_line_label(struct st_str line);
