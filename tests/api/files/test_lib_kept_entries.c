@@ -35,6 +35,13 @@ static const struct story stories[] = {
         {append_command, "ab", "- pill"},
         ENDS_AS("- pill|- pill"),
     }},
+    {"equal first rows of a file that was empty are two entries, below one header",
+     "other.md", "- got up", {
+        IN("spent.csv"),
+        {save, "a", ""}, SYNCS("ab"),
+        {save, "ab", "item,eur|coffee,3"},
+        ENDS_AS("item,eur|coffee,3|coffee,3"),
+    }},
     {"no entry is lost or doubled while equal appends keep crossing",
      "beat.log.txt", "start", {
         {append_command, "ab", "up"}, SYNCS("ab"),
