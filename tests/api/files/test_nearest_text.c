@@ -64,6 +64,8 @@ static const struct row {
     {"both add to a row's list", "g.jsonl", "{\"seen\":[\"a\"]}|", "{\"seen\":[\"a\",\"paid\"]}|", "{\"seen\":[\"a\",\"tea\"]}|", UNCLEAR, NULL, NULL},
     {"a key is dropped", "s.json", "{\"run\": 1}|", "{\"run\": 2, \"mail\": 7}|", "{\"run\": 3}|", UNCLEAR, "\"mail\": 7|", NULL},
     {"another name", "M.md", "idle|", "idle|call Bob about the invoice|", "idle|call Ann about the invoice|", UNCLEAR, "call Bob about the invoice|", NULL},
+    {"another day in front", "M.md", "idle|", "idle|- [ ] 5/31 fly to Oslo|", "idle|- [ ] 6/19 fly to Oslo|", UNCLEAR, NULL, NULL},
+    {"most of the file is removed", "M.md", "a|b|c|d|e|", "a|b|c|d|paid|e|", "a|b|other|", UNCLEAR, "paid|", NULL},
     {"another number", "M.md", "idle|", "idle|the port is 8080|", "idle|the port is 9090|", UNCLEAR, "the port is 8080|", NULL},
     {"another value of a new label", "M.md", "idle|", "idle|owner: ann|", "idle|owner: christopher|", UNCLEAR, NULL, NULL},
     {"its passage is rewritten", "M.md", "a|b|c|d|1|2|3|", "a|b|c|d|1|2|new|3|", "a|b|c|d|other|", UNCLEAR, "new|", NULL},

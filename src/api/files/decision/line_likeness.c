@@ -37,12 +37,18 @@ struct st_str st_line_time(struct st_str line)
     return ST_STR("");
 }
 
+static struct st_str first_date(struct st_str text)
+{
+    static const char pattern[] = "0000-00-00";
+    while (text.n > 0 && !starts_like(text, pattern))
+        text = st_text_from(text, 1);
+    return st_take_front(&text, text.n > 0 ? strlen(pattern) : 0);
+}
+
 bool st_name_has_date(const char *path)
 {
-    struct st_str rest = st_str_of(path), name = st_take_last(&rest, '/');
-    while (name.n > 0 && !starts_like(name, "0000-00-00"))
-        name = st_text_from(name, 1);
-    return name.n > 0;
+    struct st_str rest = st_str_of(path);
+    return first_date(st_take_last(&rest, '/')).n > 0;
 }
 
 struct st_str st_line_label(struct st_str line)
@@ -168,13 +174,16 @@ enum st_line_likeness st_line_likeness(enum st_format format, struct st_str old,
     if (has_words_of(without_checkbox(old), without_checkbox(new)))
         return ST_LINE_CORRECTS;
 
-    /* The entries of a log resemble each other. Their numbers and times tell them apart. */
-    struct st_str number = leading_number(old);
-    if (!st_str_equal(number, leading_number(new)))
+    /* The entries of a log resemble each other. The dates and times in front tell them apart. */
+    struct st_str number = leading_number(old), new_number = leading_number(new);
+    if (!st_str_equal(first_date(number), first_date(new_number)) ||
+        !st_str_equal(st_line_time(number), st_line_time(new_number)))
         return ST_LINES_DIFFER;
 
-    old = st_text_from(old, number.n);
-    new = st_text_from(new, number.n);
+    if (st_str_equal(number, new_number)) {
+        old = st_text_from(old, number.n);
+        new = st_text_from(new, number.n);
+    }
     size_t size = MAX(old.n, new.n);
     keep_difference(&old, &new);
     size_t changed = MAX(old.n, new.n);
