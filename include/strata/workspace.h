@@ -143,6 +143,9 @@ typedef struct strata_sync_options {
     uint32_t total_ms; /* longest wait for all answers of the remote together; 0: no limit */
     /* The name or id of a copy that is gone: old references no longer wait for it. NULL: none. */
     const char *retire;
+    /* Called with `arg` if anyone can read the remote at `url`, and the workspace has no answer to that yet.
+     * Returns 1 if a person allows it. Otherwise, or with NULL, nothing is sent: STRATA_DENIED. */
+    int (*ask_public)(void *arg, const char *url);
 } strata_sync_options;
 
 typedef struct strata_sync_refusal {

@@ -29,6 +29,7 @@ library_sources += files(
   'once_tool_look.c',
   'open.c',
   'pending.c',
+  'public_remote.c',
   'quarantine.c',
   'remote_ledger_background.c',
   'remote_ledger_consent.c',

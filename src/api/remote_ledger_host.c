@@ -11,6 +11,7 @@
 #include "api/handle/background_wake.h"
 #include "api/handle/ephemeral_writing.h"
 #include "api/internal/git_remotes.h"
+#include "api/internal/public_remote.h"
 #include "api/internal/service_ledger.h"
 #include "api/internal/service_recovery.h"
 #include "api/ledger_file.h"
@@ -35,6 +36,16 @@ static bool find_repository(void *handle, char git_dir[ST_PATH_SIZE])
 static void find_project_home(void *handle, char out[ST_NAME_SIZE_MAX + 1])
 {
     st_ledger_file_home(handle, out);
+}
+
+static bool withholds_records(void *handle, const char *name, const struct st_git_remote *remote)
+{
+    struct st_public_question question = {name, .probe = ST_PROBE_NEVER};
+    if (remote != NULL) {
+        question.may_have_other_urls = !remote->is_plain;
+        question.probe = ST_PROBE_IF_DUE;
+    }
+    return st_public_hold_find(handle, question).since_ms != 0;
 }
 
 static void remember_name(void *handle, uint64_t replica, struct st_str name)
@@ -139,6 +150,7 @@ static void keeps_trying(void *handle)
 const struct st_git_host st_lib_git_host = {
     .repository = find_repository,
     .check_consent = st_ledger_consent_check_url,
+    .withholds_records = withholds_records,
     .project_home = find_project_home,
     .met = remember_name,
     .sync = sync_records,

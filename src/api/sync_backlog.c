@@ -1,4 +1,5 @@
 /* sync_backlog.c - what the agreed remotes lack, without asking them. */
+#include "api/internal/public_remote.h"
 #include "api/workspace.h"
 
 #include "engine/strong/ledger/git_ledger.h"
@@ -16,7 +17,8 @@ static int visit_remote(void *arg, const char *remote)
     struct st_unsent unsent;
     if (st_unsent_read(&v->s->log, remote, &unsent) != ST_OK)
         return st_lib_fault(v->s, &v->s->log.fault);
-    if (st_lib_ledger_is_on(v->s, remote) && !st_git_ledger_has_unsent(v->s->ledger))
+    if (st_lib_ledger_is_on(v->s, remote) && !st_git_ledger_has_unsent(v->s->ledger) &&
+        !st_ledger_has_public_hold(v->s, ST_PROBE_NEVER))
         unsent = (struct st_unsent){.known = true};
 
     strata_sync_backlog backlog = {.remote = remote,

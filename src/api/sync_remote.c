@@ -4,6 +4,7 @@
 #include "api/handle/ephemeral_writing.h"
 #include "api/internal/clocks.h"
 #include "api/internal/ledger_home.h"
+#include "api/internal/public_remote.h"
 #include "api/internal/remote_ledger.h"
 #include "api/remote_ledger_sync.h"
 #include "api/replicas/format_raising.h"
@@ -220,6 +221,55 @@ static int no_consent(struct round *r, const strata_sync_offer *offer, const cha
                              "with this remote at a terminal, or with --yes");
 }
 
+static struct st_public_hold find_hold(struct round *r, enum st_public_probe probe)
+{
+    bool has_one_url = r->y.named ? r->y.config.is_plain : r->y.config.is_local;
+    return st_public_hold_find(
+        r->s, (struct st_public_question){r->y.remote, r->url, !has_one_url, probe});
+}
+
+static int ask_about_hold(struct round *r, enum st_public_probe probe)
+{
+    struct st_public_hold hold = find_hold(r, probe);
+    if (hold.since_ms == 0)
+        return STRATA_OK;
+
+    bool can_ask = ST_HAS(r->o, ask_public) && r->o->ask_public != NULL;
+    if (can_ask && r->o->ask_public(r->o->arg, hold.address) == 1)
+        return st_public_allow(r->s, hold.address);
+
+    /* A service has to go on receiving, and a denial would end it. */
+    st_lib_fail(r->s, r->for_ledger->service != NULL ? ST_UNAVAILABLE : ST_DENIED,
+                "%.300s is public: anyone who can reach it can read it without a login",
+                hold.address);
+    return st_lib_hint(r->s, "nothing was sent; make it private at its host. If everyone may read "
+                             "all records, an operator can repeat this with --public");
+}
+
+static int receive(struct round *r);
+
+/* Another replica may have left the answer on that remote, so its records come before the question. */
+static int check_readers_first(struct round *r)
+{
+    if (find_hold(r, ST_PROBE_NOW).since_ms == 0)
+        return STRATA_OK;
+    if (st_sync_look(&r->y) != ST_OK || st_sync_collect(&r->y) != ST_OK)
+        return sync_fault(r);
+
+    int code = receive(r);
+    return code == STRATA_OK ? ask_about_hold(r, ST_PROBE_NEVER) : code;
+}
+
+/* The operator may have just made the repository private, so a hold is checked again. */
+static int check_readers(struct round *r)
+{
+    bool has_hold = find_hold(r, ST_PROBE_IF_DUE).since_ms != 0;
+    int code = has_hold ? ask_about_hold(r, ST_PROBE_NOW) : STRATA_OK;
+    if (code != STRATA_OK || r->s->is_nested)
+        return code;
+    return st_public_answer_record(r->s, r->url);
+}
+
 static int agree(struct round *r)
 {
     enum st_sync_consent wanted = ledger_wanted(r) ? ST_SYNC_LEDGER : ST_SYNC_RECORDS;
@@ -240,6 +290,8 @@ static int agree(struct round *r)
         count_for_move(r, &offer);
     if (!r->o->agreed && (r->o->ask == NULL || r->o->ask(r->o->arg, &offer) != 1))
         return no_consent(r, &offer, warning.text);
+    if (check_readers_first(r) != STRATA_OK)
+        return r->s->error.code;
     r->consent = wanted;
     r->for_ledger->is_newly_approved = wanted == ST_SYNC_LEDGER;
     st_sync_agreed_address(&r->s->log, r->y.remote, r->for_ledger->former_address);
@@ -507,7 +559,9 @@ static int send_news(struct round *r, bool *again)
 
 static int send_with_heartbeats(struct round *r, bool *again)
 {
-    int code = send_news(r, again);
+    int code = check_readers(r);
+    if (code == STRATA_OK)
+        code = send_news(r, again);
     if (code != STRATA_OK || r->s->is_nested)
         return code;
 

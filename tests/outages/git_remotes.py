@@ -73,7 +73,9 @@ def gitea() -> Iterator[Remote]:
             server.connections_to_drop = 0 if is_reachable else sys.maxsize
 
     def make(name: str) -> Remote:
-        return Remote(forge.Repository(server, name).address, set_reachable, make)
+        repository = forge.Repository(server, name)
+        server.call("PATCH", f"repos/ann/{name}", private=True)
+        return Remote(repository.address, set_reachable, make)
 
     try:
         server.start(GITEA)

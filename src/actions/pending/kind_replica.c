@@ -1,13 +1,16 @@
-/* kind_replica.c - the pending items of replicas: another one's sync service is silent, this one's fails, or
- * their clocks disagree. */
+/* kind_replica.c - the pending items of replicas: another one's sync service is silent, this one's fails, its
+ * remote is public, or their clocks disagree. */
 #include "actions/output/print_lines.h"
 #include "actions/output/replica_output.h"
 #include "actions/pending/cases_internal.h"
 #include "api/internal/clocks.h"
 #include "api/internal/git_remotes.h"
+#include "api/internal/public_remote.h"
 #include "api/internal/sync_service.h"
 
 #include <stdlib.h>
+
+#define PUBLIC_SUBJECT "public-remote"
 
 static int add_overdue(void *all, const struct st_replica_state *r)
 {
@@ -29,6 +32,14 @@ static int add_overdue(void *all, const struct st_replica_state *r)
 static int add_if_failing(void *arg, const char *remote)
 {
     struct case_search *all = arg;
+    struct st_public_hold hold =
+        st_public_hold_find(all->s, (struct st_public_question){.remote = remote});
+    if (hold.since_ms != 0)
+        return case_add(
+            all, CASE_REPLICA, NULL, PUBLIC_SUBJECT, hold.since_ms,
+            out_json_line("%s is public, so new records stay on this machine", hold.address),
+            json_pack("{s:o}", "remote", out_json_text(remote, strlen(remote))));
+
     uint64_t since_ms = st_sync_failing_since_ms(all->s, remote);
     struct st_git_refusal refusal = st_git_refusal_read(strata_state_dir(all->s), remote);
     bool has_own_item = refusal.since_ms != 0 && !st_git_refusal_is_own(&refusal);
@@ -104,8 +115,29 @@ static int describe_failing(strata *s, struct found_case *c)
     return code;
 }
 
+static int describe_public(strata *s, struct found_case *c)
+{
+    int code = show_own_state(s, c);
+    case_show(
+        c, "risk",
+        "Anyone who can reach that repository can read all that was sent so far, without a login.");
+
+    const char *remote = out_json_get(c->evidence, "remote");
+    struct case_call retry = {{"sync"}, .subject = remote, .unguarded = true};
+    struct case_call allow = {{"sync"}, {"--public"}, .subject = remote, .unguarded = true};
+    case_offer(c, (struct case_answer[]){
+                      {"retry", "It is private now; check again", retry, .terminal = true},
+                      {"public", "Everyone may read this workspace", allow, .terminal = true},
+                      {0}});
+    case_say_meanwhile(
+        c, "New files, facts, tasks and outputs stay local. Keys, locks and claims go on.");
+    return code;
+}
+
 int replica_case_describe(strata *s, struct found_case *c)
 {
+    if (strcmp(c->subject, PUBLIC_SUBJECT) == 0)
+        return describe_public(s, c);
     if (json_object_get(c->evidence, "remote") != NULL)
         return describe_failing(s, c);
     if (json_object_get(c->evidence, "ahead_ms") != NULL)

@@ -49,7 +49,8 @@ static void describe_hooks(struct found_case *c)
     case_show(c, "missing", out_json_get(c->evidence, "hooks"));
     case_show(c, "risk",
               "If you edit a file and commit or pull before Strata has read it, the edit can be "
-              "lost, or a removed line can come back, without a question.");
+              "lost, or a removed line can come back, without a question. Without pre-push and "
+              "reference-transaction, commits can publish the files that stay local.");
     case_show(c, "remedies",
               "If a hook was removed, install the hooks again.\n"
               "If core.hooksPath or your own hook is in the way, first remove that, or upgrade "

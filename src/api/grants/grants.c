@@ -17,7 +17,9 @@
 #include "api/grants/after_grant.h"
 #include "api/grants/before_release.h"
 #include "api/grants/file_warning.h"
+#include "api/grants/withheld_texts.h"
 #include "api/internal/file_history.h"
+#include "api/internal/public_remote.h"
 #include "api/internal/run_sharing.h"
 #include "engine/strong/ledger/ledger_notes.h"
 #include "engine/strong/rules/command.h"
@@ -103,7 +105,9 @@ static void step_end(struct st_grant_step *step)
 static int submit_naming(strata *s, struct st_dot record, struct st_command *commands, size_t count,
                          struct st_ledger_result *results)
 {
-    if (record.counter == 0 || count >= ST_REQUEST_COMMANDS_MAX)
+    /* The next holder would wait in vain for a record that a hold keeps here. */
+    if (record.counter == 0 || count >= ST_REQUEST_COMMANDS_MAX ||
+        st_ledger_has_public_hold(s, ST_PROBE_IF_UNKNOWN))
         return st_lib_submit_plain(s, commands, count, results);
 
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
@@ -173,6 +177,22 @@ static int submit(strata *s, struct st_command *commands, size_t count,
     return code;
 }
 
+static int submit_withholding(strata *s, struct st_command *commands, size_t count,
+                              struct st_ledger_result *results)
+{
+    struct st_command *c = st_command_with_text(commands, count);
+    if (c == NULL || !st_ledger_has_public_hold(s, ST_PROBE_IF_UNKNOWN))
+        return submit(s, commands, count, results);
+
+    ST_AUTO(st_buf_release) struct st_buf stand_in = st_buf_new();
+    const struct st_str text = c->result;
+    int code = st_text_withhold(s, c, &stand_in);
+    if (code == STRATA_OK)
+        code = submit(s, commands, count, results);
+    c->result = text;
+    return code;
+}
+
 static void before_replay(strata *s, struct st_str key)
 {
     (void)follow_grant(s, &(struct st_command){.kind = ST_CMD_GRANT, .key = key});
@@ -209,6 +229,7 @@ unsigned st_grants_warning_count(const strata *s)
 
 void st_grants_carry_files(strata *s)
 {
-    static const struct st_grant_hooks hooks = {.submit = submit, .before_replay = before_replay};
+    static const struct st_grant_hooks hooks = {.submit = submit_withholding,
+                                                .before_replay = before_replay};
     s->grant_hooks = &hooks;
 }

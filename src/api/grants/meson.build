@@ -7,4 +7,5 @@ library_sources += files(
   'own_copies.c',
   'pulled_files.c',
   'redirections.c',
+  'withheld_texts.c',
 )

@@ -2,6 +2,7 @@
 #ifndef ST_HOME_REPOSITORY_H
 #define ST_HOME_REPOSITORY_H
 
+#include "base/git/git.h"
 #include "base/os/file_io.h"
 #include "strata.h"
 
@@ -19,5 +20,8 @@ void st_home_repository_leave(const char *root);
 bool st_home_repository_settle(const char *root);
 /* Does that if the workspace is shared with `--clients`, and gives a notice of a new guard. */
 void st_home_repository_upgrade(strata *s);
+
+/* For any repository that has commits: whether `share` has begun its branch, here or on the machine it comes from. */
+bool st_history_is_of_share(struct st_git *git);
 
 #endif

@@ -32,7 +32,7 @@ static const struct st_local_row in_state[] = {
     /* other machines */
     {"sync/remotes git-records joining shared-folder left", ST_COPY, ST_NO_TEXT, "Approved remotes, and how this replica shares."},
     {"sync/* arriving/", ST_OMIT, ST_OWN_STEP,
-     "What other replicas have, their services' heartbeats, and partly received data. "
+     "What other replicas have, their services' heartbeats, which remotes are public, and partly received data. "
      "Without `taken-*` and `published`, a sync reads commits again."},
     {"sync-watch clock-differs disk-full", ST_OMIT, ST_NO_TEXT,
      "The running service's version and last outcome; since when the clock or the disk has had trouble."},
@@ -108,7 +108,7 @@ static const struct st_local_row in_git[] = {
     {"info/strata-projects/", ST_OMIT, ST_NO_TEXT, "The names of Claude Code's projects, so that rules can follow them."},
     {"strata-links strata-attributes", ST_OMIT, ST_NO_TEXT,
      "The [links that Strata follows](../internals/followed-links.md), and a [guard against commits](share.md#commits-in-the-home)."},
-    {"strata-hooks* strata-told strata-wrote strata-restored strata-reset strata-first-write strata-written-index", ST_OMIT, ST_NO_TEXT,
+    {"strata-hooks* strata-guard strata-told strata-wrote strata-restored strata-reset strata-first-write strata-written-index", ST_OMIT, ST_NO_TEXT,
      "The marks of the [Git hooks](git.md#the-hooks)."},
     {"strata-landing/ strata-setup strata-submodules strata-checked strata-included strata-installed* strata-single-use", ST_OMIT, ST_NO_TEXT,
      "Notes of the merge queue and of `run`."},

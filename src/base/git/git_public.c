@@ -12,6 +12,7 @@
 
 #include <stdio.h>
 #include <strings.h>
+#include <sys/param.h>
 
 /* A firewall may drop HTTPS where SSH works, and the user waits meanwhile. */
 #define PROBE_MS 4000
@@ -32,16 +33,16 @@ static const char *public_host_of(const char *address)
     return NULL;
 }
 
-bool st_git_address_is_on_public_host(const char *address)
-{
-    return public_host_of(address) != NULL;
-}
-
 static bool can_be_anonymous(const char *address)
 {
     struct st_str url = st_str_of(address);
     return st_text_starts(url, "http://") || st_text_starts(url, "https://") ||
            st_text_starts(url, "git://");
+}
+
+bool st_git_address_may_be_public(const char *address)
+{
+    return can_be_anonymous(address) || public_host_of(address) != NULL;
 }
 
 /* False: we know of no URL for a stranger. */
@@ -90,12 +91,13 @@ static bool copy_network_settings(struct st_git *g, const char *url, const char 
            st_file_write(file, ST_FILE_OVERWRITE, st_buf_str(&text));
 }
 
-bool st_git_remote_is_public(struct st_git *g, const char *address, const char *temp)
+static enum st_git_readers probe(struct st_git *g, const char *address, const char *temp)
 {
     char url[ST_PATH_SIZE], home[sizeof "HOME=" + ST_PATH_SIZE];
-    if (!find_anonymous_url(g, address, url) ||
-        !copy_network_settings(g, url, st_path_in(temp, ".gitconfig").text))
-        return false;
+    if (!find_anonymous_url(g, address, url))
+        return ST_GIT_NOT_PUBLIC;
+    if (!copy_network_settings(g, url, st_path_in(temp, ".gitconfig").text))
+        return ST_GIT_READERS_UNKNOWN;
 
     (void)snprintf(home, sizeof home, "HOME=%s", temp);
     const char *const environment[] = {home,
@@ -117,5 +119,28 @@ bool st_git_remote_is_public(struct st_git *g, const char *address, const char *
 
     struct st_git_call call = {ST_GIT_ARGS("ls-remote", "--heads", "--", url), environment,
                                .network = true};
-    return st_git_must(&stranger, &call) == ST_OK;
+    if (st_git_must(&stranger, &call) == ST_OK)
+        return ST_GIT_PUBLIC;
+    return st_git_is_refusal(stranger.answer) ? ST_GIT_NOT_PUBLIC : ST_GIT_READERS_UNKNOWN;
+}
+
+/* Fetches read the same records, and may use another URL than pushes. */
+enum st_git_readers st_git_remote_readers(struct st_git *g, const char *remote, const char *temp,
+                                          char address[ST_PATH_SIZE])
+{
+    ST_AUTO(st_buf_release) struct st_buf urls = st_buf_new(), for_fetch = st_buf_new();
+    if (!st_git_read(g, &for_fetch, "ls-remote", "--get-url", "--", remote))
+        return ST_GIT_READERS_UNKNOWN;
+
+    (void)st_git_read(g, &urls, "remote", "get-url", "--push", "--all", "--", remote);
+    if (!st_str_equal(st_buf_str(&urls), st_buf_str(&for_fetch)))
+        st_buf_add_str(&urls, st_buf_str(&for_fetch));
+
+    enum st_git_readers widest = urls.failed ? ST_GIT_READERS_UNKNOWN : ST_GIT_NOT_PUBLIC;
+    for (char *rest = urls.p; rest != NULL && widest != ST_GIT_PUBLIC;) {
+        (void)st_git_url_without_login(strsep(&rest, "\n"), address, ST_PATH_SIZE);
+        enum st_git_readers readers = probe(g, address, temp);
+        widest = MAX(widest, readers);
+    }
+    return widest;
 }

@@ -4,11 +4,18 @@
 
 #include "base/git/git.h"
 
-/* Whether the address (git_address.h) is at GitHub, GitLab, Codeberg or Bitbucket. Pure. */
-bool st_git_address_is_on_public_host(const char *address);
+enum st_git_readers {
+    ST_GIT_NOT_PUBLIC,      /* it refuses a stranger, or we know of no URL for one */
+    ST_GIT_READERS_UNKNOWN, /* it has not answered */
+    ST_GIT_PUBLIC,          /* it has listed its refs to a stranger */
+};
 
-/* True only if the remote has listed its refs to a stranger, so false proves nothing. `g` has the user's settings.
- * `temp` is a private directory, in which a file is written. */
-bool st_git_remote_is_public(struct st_git *g, const char *address, const char *temp);
+/* Whether we know of a URL at which a stranger might read this address (git_address.h). Pure. */
+bool st_git_address_may_be_public(const char *address);
+
+/* Tries each URL of a remote, which is a name or a URL. With ST_GIT_PUBLIC, `address` is the one that is.
+ * `g` has the user's settings. `temp` is a private directory, in which a file is written. */
+enum st_git_readers st_git_remote_readers(struct st_git *g, const char *remote, const char *temp,
+                                          char address[ST_PATH_SIZE]);
 
 #endif

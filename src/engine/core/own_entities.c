@@ -63,6 +63,13 @@ const struct st_own_entity st_own_entities[] = {
         .refusal = "the rule for archiving cannot be written as a fact",
         .advice = "nothing was recorded; an operator can use `strata archive auto`",
     },
+    {
+        ST_PUBLIC_ENTITY,
+        ST_WRITTEN_BY_ITS_COMMAND,
+        .searched = false,
+        .refusal = "the answer about a public repository cannot be written as a fact",
+        .advice = "nothing was recorded; an operator can see it in `strata pending`",
+    },
     /* Its name has the form of a task's. So an export has it only where it would have a task. */
     {
         ST_SECRETS_ENTITY,

@@ -63,6 +63,8 @@
 #define ST_REPLICAS_ENTITY "strata:replicas"
 /* The rule by which ephemeral clones archive; see api/storage/archiving_by_jobs.h. */
 #define ST_ARCHIVE_ENTITY "strata:archive"
+/* Its attributes are the public repositories that an operator has allowed; see api/internal/public_remote.h. */
+#define ST_PUBLIC_ENTITY "strata:public"
 /* The hashes of secrets. Every version refuses to write facts of a name that looks like a number, and
  * no task has this one. */
 #define ST_SECRETS_ENTITY "#0:secrets"

@@ -452,6 +452,28 @@ bool st_reason_is_credentials(const char *reason, const char *path)
     return has_reason(st_file_verdict(&without_dot), ST_SKIP_CREDENTIALS);
 }
 
+bool st_path_is_named_like_credentials(const char *path)
+{
+    char visible[PATH_SIZE_MAX + 1];
+    size_t size = 0;
+    for (const char *at = path; *at != '\0' && size < PATH_SIZE_MAX; at++) {
+        bool hides_name = *at == '.' && (at == path || at[-1] == '/');
+        if (!hides_name)
+            visible[size++] = *at;
+    }
+    visible[size] = '\0';
+    if (st_name_is_one_of(st_name_of_path(path), "*.example *.sample *.template"))
+        return false;
+
+    /* An earlier rule may keep the file local for another reason, so each rule for credentials is tried. */
+    struct st_file_question question = {WHOLE, .path = visible};
+    struct judged_file file = judged_file_at(&question, st_str_of(visible));
+    for (const struct privacy_rule *rule = rules; rule < RULES_END; rule++)
+        if (has_reason(rule->verdict, ST_SKIP_CREDENTIALS) && rule_fits(rule, &file))
+            return true;
+    return false;
+}
+
 bool st_reason_is_ignore_rule(const char *reason)
 {
     for (const struct privacy_rule *rule = rules; rule < RULES_END; rule++)

@@ -135,6 +135,8 @@ const char *st_file_refusal_text(enum st_file_refusal refusal);
 bool st_refusal_is_hold(enum st_file_refusal refusal);
 /* Whether a path that is skipped for this reason is named like credentials. A dot file can be. */
 bool st_reason_is_credentials(const char *reason, const char *path);
+/* The same for any path, also in a dot folder such as .aws. A template such as .env.example is not. */
+bool st_path_is_named_like_credentials(const char *path);
 bool st_reason_is_ignore_rule(const char *reason);
 /* Whether verdicts with this reason are private. */
 bool st_reason_is_private(const char *reason);

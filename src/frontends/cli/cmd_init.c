@@ -161,10 +161,13 @@ static int offer_git_records(struct cli *c, const strata_init_result *made)
                      : 0;
     if (!given && !ask_git_records(c, remote, made->state_dir))
         return 0;
+    struct sync_progress progress = sync_progress_begin(c);
     strata_sync_options options = {.size = sizeof options,
                                    .dir = c->dir,
                                    .remote = remote,
                                    .agreed = true,
+                                   .ask_public = sync_public_ask,
+                                   .arg = &progress,
                                    .network_ms = c->wait_ms};
     strata_sync_result result;
     int status = cli_open(c);
@@ -440,8 +443,8 @@ static int cmd_uninit(struct cli *c)
 const struct cli_command cli_init_commands[] = {
     {"init", "[DIR]", 0, 1,
      {&opt_replica_name, &opt_dry_run, &opt_agents, &opt_agents_md, &opt_yes, &opt_join, &opt_new,
-      &opt_ephemeral, &opt_git_merge, &opt_git_records, &opt_wake, &opt_no_wake, &opt_skip_heartbeats,
-      &opt_take_turns},
+      &opt_ephemeral, &opt_git_merge, &opt_git_records, &opt_public, &opt_wake, &opt_no_wake,
+      &opt_skip_heartbeats, &opt_take_turns},
      "set up a workspace, or say where it is",
      "Creates the state directory. In a Git repository it is inside .git, so all worktrees share "
      "it and Git never tracks it. Elsewhere it is DIR/.strata. Your files stay unchanged. It is "

@@ -79,6 +79,12 @@ static int ask(void *arg, const strata_sync_offer *offer)
     return y->agreed;
 }
 
+static int ask_public(void *arg, const char *url)
+{
+    struct syncing *y = arg;
+    return sync_public_ask(&y->progress, url);
+}
+
 static void progress(void *arg, const char *step)
 {
     struct syncing *y = arg;
@@ -257,6 +263,7 @@ static int sync_one(struct syncing *y, size_t index, bool only_receives)
         .agreed = cli_given(y->c, &opt_yes),
         .network_ms = y->c->wait_ms,
         .ask = ask,
+        .ask_public = ask_public,
         .progress = progress,
         .arg = y,
         .ledger = cli_given(y->c, &opt_ledger),
@@ -582,14 +589,15 @@ static int cmd_sync(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_sync_commands[] = {
     {"sync", "[REMOTE]", 0, 1,
-     {&opt_dry_run, &opt_yes, &opt_watch, &opt_sync_unit, &opt_no_unit, &opt_ledger,
+     {&opt_dry_run, &opt_yes, &opt_public, &opt_watch, &opt_sync_unit, &opt_no_unit, &opt_ledger,
       &opt_git_records, &opt_retire, &opt_before_push, &opt_allow_helper},
      "exchange records with other replicas through a Git repository",
      "`strata share` sets up a service that does this for you. Run sync to exchange records now, or "
      "in a clone that has no such service.\n\n"
      "REMOTE is a remote of the clone, or the URL or path of a repository. The default is every "
      "remote that you have agreed to. Whoever can read a remote can read the records, so the first "
-     "sync asks for your consent.\n\n"
+     "sync asks for your consent. If anyone can read it, that is a second question, which only "
+     "--public answers in a script.\n\n"
      "Sync leaves your branches alone, and is safe to interrupt. --wait limits the time of each "
      "fetch and push. By default, a transfer fails after ten minutes without progress. For more, "
      "see docs/reference/sync.md.",

@@ -13,6 +13,7 @@
 #include "frontends/cli/commands.h"
 #include "frontends/cli/common/client_paths.h"
 #include "frontends/cli/common/shared_tasks.h"
+#include "frontends/cli/files/git_hooks.h"
 #include "frontends/cli/operator/cli_operator.h"
 #include "frontends/cli/version.h"
 #include "frontends/mcp/auto_archive.h"
@@ -153,6 +154,7 @@ int main(int argc, char **argv)
         status = 0;
     status = finish_output(&c, status);
     cli_update_files(&c);
+    git_hooks_add_guard(&c);
     cli_notices(&c);
     if (status == 0)
         warn_of_unsent(&c);

@@ -4,7 +4,7 @@
 It writes its port to DIRECTORY/port. While DIRECTORY/refusal has "STATUS SIZE", it answers each push
 of more than SIZE bytes with that status, as a proxy before a Git host does. While DIRECTORY/password exists,
 it asks for that, as the password or as the user. While DIRECTORY/closed has "STATUS TEXT", that is its
-answer to everything.
+answer to everything. The repositories are private: only the user agent `member` needs no login.
 """
 import base64
 import http.server
@@ -31,6 +31,9 @@ class Host(http.server.BaseHTTPRequestHandler):
         login = base64.b64decode(self.headers.get("Authorization", "").removeprefix("Basic ")).decode()
         if password.exists() and password.read_text().strip() not in login.split(":"):
             self.turn_away(401, "Invalid token")
+            return
+        if not login and self.headers["User-Agent"] != "member":
+            self.turn_away(401, "Members only")
             return
         if closed.exists():
             code, text = closed.read_text().split(" ", 1)

@@ -103,6 +103,7 @@ looks_only_at_our_refs() {
     services+=($!)
     soon test -s port
     export no_proxy=127.0.0.1
+    git config --global http.userAgent member
     git -C a remote set-url origin "http://127.0.0.1:$(<port)/hub"
     person 0 -C a sync origin --ledger --yes
     echo "- from a" >a/more.md

@@ -13,6 +13,7 @@ over_http() { # over_http CLONE STATUS SIZE: see git_host.py
     host=$!
     eventually test -s port
     export no_proxy=127.0.0.1
+    git config --global http.userAgent member
     git -C "$1" remote set-url origin "http://127.0.0.1:$(cat port)/hub"
     sync "$1" origin --yes
     echo "$2 $3" >refusal

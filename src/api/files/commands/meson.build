@@ -16,6 +16,7 @@ library_sources += files(
   'stranded_work.c',
   'tracking.c',
   'uncommitted.c',
+  'unpublishable.c',
   'version_list.c',
   'view_answer.c',
   'view_list.c',

@@ -745,11 +745,14 @@ static int untrack_path(strata *s, const char *given, bool always_except)
     if (is_for_replica && st_exception_store(s, find_rule(s, path, true)) != STRATA_OK)
         st_lib_notice(s, "other worktrees may still share %s: %s; run the command again", path,
                       s->error.message);
-    if (e != NULL && e->kind == ST_ENTRY_FILE) {
+    if (e != NULL && e->kind == ST_ENTRY_FILE)
         e->is_dropped = s->files->left_out_may_differ = true;
-        return STRATA_OK;
-    }
-    return had_rule || needs_exception ? apply_rules(s, path) : not_tracked(s, path);
+    else
+        code = had_rule || needs_exception ? apply_rules(s, path) : not_tracked(s, path);
+
+    if (is_for_replica)
+        st_git_unstage_excepted(s, path);
+    return code;
 }
 
 int st_track_except(strata *s, const char *given)

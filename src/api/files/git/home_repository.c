@@ -48,8 +48,31 @@ void st_home_repository_leave(const char *root)
     (void)st_file_write(st_git_own_file(root, ATTRIBUTES).text, ST_FILE_APPEND, ST_STR(""));
 }
 
-/* `share` adds only origin, and begins the branch without a message in the reflog. A user's `clone`, `commit` or
- * `pull` leaves one. */
+static bool has_root_of_share(struct st_git *git)
+{
+    ST_AUTO(st_buf_release) struct st_buf said = st_buf_new();
+    return st_git_ask(git, &said, "rev-list", "--first-parent", "--max-parents=0",
+                      "--author=<strata@localhost>", "HEAD", "--") &&
+           said.n > 0;
+}
+
+/* `share` begins the branch without a message in the reflog. A user's `clone`, `commit` or `pull` leaves one. */
+static struct st_str oldest_move(struct st_git *git, struct st_buf *said)
+{
+    if (!st_git_ask(git, said, "log", "--walk-reflogs", "--format=format:>%gs", "HEAD", "--"))
+        return ST_STR("");
+
+    struct st_str entries = st_buf_str(said);
+    return st_take_last(&entries, '\n');
+}
+
+bool st_history_is_of_share(struct st_git *git)
+{
+    ST_AUTO(st_buf_release) struct st_buf said = st_buf_new();
+    return st_str_equal(oldest_move(git, &said), ST_STR(">")) || has_root_of_share(git);
+}
+
+/* `share` adds only origin. */
 static bool was_begun_by_share(struct st_git *git)
 {
     ST_AUTO(st_buf_release) struct st_buf said = st_buf_new();
@@ -58,20 +81,15 @@ static bool was_begun_by_share(struct st_git *git)
         return false;
     if (!st_git_resolve(git, "HEAD", head))
         return true;
-    if (!st_git_ask(git, &said, "log", "--walk-reflogs", "--format=format:>%gs", "HEAD", "--"))
-        return false;
 
-    struct st_str entries = st_buf_str(&said);
-    struct st_str oldest = st_take_last(&entries, '\n');
+    struct st_str oldest = oldest_move(git, &said);
     if (st_str_equal(oldest, ST_STR(">")))
         return true;
     if (st_text_starts(oldest, ">clone") || st_text_starts(oldest, ">initial pull"))
         return false;
 
     /* That entry may have expired. Then the author of the first commit tells. */
-    return st_git_ask(git, &said, "rev-list", "--first-parent", "--max-parents=0",
-                      "--author=<strata@localhost>", "HEAD", "--") &&
-           said.n > 0;
+    return has_root_of_share(git);
 }
 
 bool st_home_repository_settle(const char *root)

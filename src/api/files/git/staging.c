@@ -7,6 +7,7 @@
 #include "api/files/git/texts.h"
 #include "api/files/list/followed_links.h"
 #include "api/files/versions/presence.h"
+#include "base/os/path_names.h"
 
 /* Git unpacks a pack with fewer objects than this (transfer.unpackLimit). */
 #define PACKED_FILES_MIN 100
@@ -202,6 +203,64 @@ static void stage_again(strata *s)
                       s->error.message);
 }
 
+/* Whether Strata stages the file when it is new. */
+static bool is_of_rule(const struct st_file_entry *e)
+{
+    return e->scope != ST_SCOPE_LOCAL && !e->file.is_named;
+}
+
+/* Strata stages only files that HEAD lacks. The others are the user's, and removing one would stage its deletion. */
+static void unstage(strata *s, struct st_map *paths)
+{
+    ST_AUTO(st_buf_release) struct st_buf added = st_buf_new(), ours = st_buf_new();
+    const char *const list[] = {
+        "diff", "--cached", "--name-only", "--no-renames", "--diff-filter=A", "-z", NULL};
+    int code = STRATA_OK;
+    if (paths->count > 0 && st_git_stages_new_files(s))
+        code = st_files_run_git(s, &(struct st_git_call){list, .out = &added});
+
+    for (struct st_str rest = st_buf_str(&added); rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\0');
+        if (st_map_get(paths, 0, path) != 0)
+            st_buf_add_item(&ours, path);
+    }
+    if (code != STRATA_OK || run_update_index(s, "--force-remove", &ours) != STRATA_OK)
+        st_lib_notice(s, "check `git status` for staged files that must stay local: %s",
+                      s->error.message);
+    (void)st_map_release(paths);
+}
+
+void st_git_unstage_excepted(strata *s, const char *exception)
+{
+    struct st_map paths = {0};
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (e->is_dropped && is_of_rule(e) && st_path_covers(s->files->root, exception, e->path))
+            *st_map_at(&paths, 0, st_str_of(e->path)) = 1;
+    unstage(s, &paths);
+}
+
+/* The index has a text from before the hold, but `git commit -a` would replace that by the present one. */
+static void follow_holds(strata *s, struct st_map *to_stage)
+{
+    struct st_map held = {0};
+    struct st_file_list *r = &s->files->registry;
+    for (struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        if (!e->file.hold_has_changed || e->is_dropped)
+            continue;
+
+        e->file.hold_has_changed = false;
+        bool is_queue = e->kind == ST_ENTRY_VIEW && st_path_is_in_whole_directory(s, e->path);
+        if (!is_queue && !is_of_rule(e))
+            continue;
+        if (e->problem == ST_PROBLEM_NONE)
+            *st_map_at(to_stage, 0, st_str_of(e->path)) = 1;
+        else if (e->problem == ST_PROBLEM_SECRET && !e->is_new)
+            *st_map_at(&held, 0, st_str_of(e->path)) = 1;
+    }
+    unstage(s, &held);
+}
+
 void st_git_stage_new_files(strata *s)
 {
     if (st_log_is_ephemeral(&s->log))
@@ -209,10 +268,11 @@ void st_git_stage_new_files(strata *s)
 
     struct st_file_list *r = &s->files->registry;
     struct st_map paths = {0};
+    follow_holds(s, &paths);
     for (size_t i = 0; i < r->count; i++) {
         struct st_file_entry *e = &r->list[i];
-        bool is_of_rule = e->scope != ST_SCOPE_LOCAL && !e->file.is_named;
-        if (e->is_new && is_of_rule && e->content != 0 && !e->is_dropped)
+        bool may_leave = e->content != 0 && !e->is_dropped && e->problem != ST_PROBLEM_SECRET;
+        if (e->is_new && is_of_rule(e) && may_leave)
             *st_map_at(&paths, 0, st_str_of(e->path)) = 1;
         e->is_new = e->file.may_be_unstaged = e->file.cuts_unshown = false;
     }

@@ -7,8 +7,10 @@
 /* If not, a file that arrives is untracked to Git, and blocks the pull that adds it. */
 bool st_git_stages_new_files(strata *s);
 /* If records travel with commits, adds the files with `is_new` to Git's index, and removes the
- * deleted ones. Clears that flag, and `cuts_unshown`. */
+ * deleted ones, and those that have gone on hold for a secret. Clears that flag, and `cuts_unshown`. */
 void st_git_stage_new_files(strata *s);
+/* Takes the uncommitted files out of the index whose entries this exception has just dropped. */
+void st_git_unstage_excepted(strata *s, const char *exception);
 
 /* Ends the conflicts that an autostash has left between shared deletions and shared edits. Sets `is_new` of the
  * uncommitted files that have left the index. */

@@ -26,6 +26,7 @@ void st_entry_set_problem(strata *s, struct st_file_entry *e, enum st_file_probl
 
     if (e->problem != problem)
         e->problem_ms = problem != ST_PROBLEM_NONE ? s->log.env->wall_ms(s->log.env->ctx) : 0;
+    e->file.hold_has_changed ^= (e->problem == ST_PROBLEM_SECRET) != (problem == ST_PROBLEM_SECRET);
     e->problem = problem;
     e->reason = as_line(&s->files->registry.arena, reason);
     st_files_changed(s, e);

@@ -244,6 +244,8 @@ enum st_code st_git_records_name(struct st_git_engine *g, const struct st_vector
 /* Returns ST_CONFLICT. The sync follows the turn. */
 enum st_code st_git_records_ask_for_sync(struct st_git_engine *g, enum st_git_sync_need need);
 /* Passes on the result of a call on the records' log. */
+/* Before a push that cannot go without records. ST_DENIED: the host withholds them. */
+enum st_code st_git_records_check_readers(struct st_git_engine *g);
 enum st_code st_git_records_fault(struct st_git_engine *g, enum st_code code);
 /* Whether `ends` names records that are neither here nor in `excused`. */
 bool st_git_records_lack(struct st_git_engine *g, struct st_str ends, struct st_str excused);

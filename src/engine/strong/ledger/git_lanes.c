@@ -151,6 +151,8 @@ static enum st_code write_turn(struct st_git_engine *g, void *push)
         return code;
 
     code = st_git_push_check(g);
+    if (code == ST_OK && p->fate != ST_GIT_SENT)
+        code = st_git_records_check_readers(g);
     if (code == ST_OK && p->fate == ST_GIT_WAITING)
         code = make_parcel(g, p);
     return code == ST_OK ? push_parcel(g, p) : code;

@@ -49,6 +49,9 @@ struct st_git_host {
     /* `home` is the ledger's, for the hint; "": none is named; NULL: an approval would move nothing. */
     enum st_code (*check_consent)(void *arg, const char *name, const struct st_git_remote *remote,
                                   const char *home, struct st_fault *fault);
+    /* Whether anyone can read the remote, and no operator has allowed that. With `remote`, a push follows a
+     * fetch, and the host may be asked. With NULL, this uses no network. */
+    bool (*withholds_records)(void *arg, const char *name, const struct st_git_remote *remote);
     /* The home in the project's committed file; "": it names none for this workspace. */
     void (*project_home)(void *arg, char out[ST_NAME_SIZE_MAX + 1]);
     void (*met)(void *arg, uint64_t replica, struct st_str name);
@@ -143,6 +146,7 @@ struct st_dot st_git_ledger_last_written(struct st_ledger *s);
 
 /* A sync has left all these records on the remote. */
 void st_git_ledger_note_synced(struct st_ledger *s, const struct st_vector *records);
+/* Records that the host withholds do not count, because no push would take them. */
 bool st_git_ledger_has_unsent(struct st_ledger *s);
 /* Raises *out to the records that the ledger's ref names. False: out of memory. */
 bool st_git_ledger_add_carried(struct st_ledger *s, struct st_vector *out);

@@ -185,10 +185,27 @@ enum st_code st_git_records_pack(struct st_git_engine *g, struct st_str ends,
     return st_git_records_fault(g, code);
 }
 
+static bool withholds_records(struct st_git_engine *g, const struct st_git_remote *remote)
+{
+    const struct st_git_host *host = g->file->host;
+    return host != NULL && host->withholds_records(g->file->host_arg, g->settings.remote, remote);
+}
+
+enum st_code st_git_records_check_readers(struct st_git_engine *g)
+{
+    if (!withholds_records(g, &g->remote))
+        return ST_OK;
+
+    st_fail(g->fault, ST_DENIED, "anyone can read %.100s, so no records go there",
+            g->settings.remote);
+    return st_hint(g->fault, "an operator has to answer that in a lasting clone: strata pending");
+}
+
 /* All that an ephemeral clone has came from the remote. */
 enum st_code st_git_records_pack_news(struct st_git_engine *g, struct st_git_records *out)
 {
-    if (!st_git_is_ephemeral(g) || g->cursor.owes_sync)
+    bool sends_records = !st_git_is_ephemeral(g) && !withholds_records(g, &g->remote);
+    if (sends_records || g->cursor.owes_sync)
         return st_git_records_pack(g, st_buf_str(&g->ends), out);
 
     *out = (struct st_git_records){st_buf_new(), st_buf_new()};
@@ -238,7 +255,8 @@ bool st_git_ledger_has_unsent(struct st_ledger *s)
     st_git_cursor_load(g);
     ends_join(&sent, st_buf_str(&g->ends));
     return st_log_context(log, &context) == ST_OK &&
-           pack_after(log, &context, &sent, 1, &parcel) == ST_NOT_FOUND;
+           pack_after(log, &context, &sent, 1, &parcel) == ST_NOT_FOUND &&
+           !withholds_records(g, NULL);
 }
 
 bool st_git_ledger_add_carried(struct st_ledger *s, struct st_vector *out)

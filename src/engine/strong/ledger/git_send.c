@@ -310,6 +310,8 @@ enum st_code st_git_send_snapshot(struct st_git_engine *g, const struct st_comma
         st_git_jobs_format(&g->cursor.jobs, &s.jobs);
 
     enum st_code code = st_git_push_check(g);
+    if (code == ST_OK)
+        code = st_git_records_check_readers(g);
     if (code == ST_OK) /* the earlier parcels go with the earlier commits */
         code = st_git_records_pack(g, ST_STR(""), &records);
     if (code == ST_OK)

@@ -9,6 +9,9 @@
 #include "base/pure/buffer.h"
 
 #define ST_ONCE_RESULT_OPENING "strata-result 1 exit="
+/* The standard error of a result whose output could not go to the ledger's remote. */
+#define ST_ONCE_WITHHELD_NOTE                                                                      \
+    "strata: note: its output was not saved, because the remote is public\n"
 
 struct st_once_result {
     int exit;

@@ -14,10 +14,14 @@ const struct cli_option opt_allow_helper = {
     "--allow-remote-helper", 0, NULL,
     "use REMOTE's Git remote helper for the ledger; unsafe unless it refuses a stale push", 0};
 
+const struct cli_option opt_public = {"--public", 0, NULL,
+                                      "send the records even if anyone can read the repository", 0};
+
 struct sync_progress sync_progress_begin(const struct cli *c)
 {
     bool is_terminal = st_is_terminal(stderr);
-    return (struct sync_progress){.wanted = !c->quiet && !c->json && is_terminal,
+    return (struct sync_progress){.c = c,
+                                  .wanted = !c->quiet && !c->json && is_terminal,
                                   .is_terminal = is_terminal,
                                   .start_ms = st_clock_ms(ST_CLOCK_AWAKE)};
 }
@@ -83,4 +87,21 @@ bool sync_consent_ask(const strata_sync_offer *offer, bool with_ledger, const ch
     else
         (void)fputs("\nSend them?", stderr);
     return cli_confirm();
+}
+
+int sync_public_ask(void *progress, const char *url)
+{
+    const struct cli *c = ((const struct sync_progress *)progress)->c;
+    if (cli_given(c, &opt_public))
+        return cli_agent_variable() == NULL;
+
+    bool is_scripted = c->json || c->quiet || cli_given(c, &opt_yes) || cli_given(c, &opt_watch);
+    if (is_scripted || !st_is_terminal(stdin) || !cli_can_ask())
+        return false;
+
+    char shown[512];
+    (void)fprintf(stderr, "Anyone who can reach %s can read it without a login.\n",
+                  out_clean(url, shown, sizeof shown));
+    return cli_confirm_text(
+        "Make all files, tasks, facts, messages and outputs of this workspace public?");
 }

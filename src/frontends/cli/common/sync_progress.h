@@ -4,9 +4,10 @@
 
 #include "frontends/cli/common/cli.h"
 
-extern const struct cli_option opt_allow_helper;
+extern const struct cli_option opt_allow_helper, opt_public;
 
 struct sync_progress {
+    const struct cli *c;
     bool wanted;
     uint64_t start_ms, due_ms;
     char step[128]; /* the current one; "": none yet */
@@ -21,5 +22,7 @@ void sync_progress_follow(struct sync_progress *progress);
 void sync_progress_end(struct sync_progress *progress);
 /* False without a terminal. For `move_warning`, see struct st_move_warning. */
 bool sync_consent_ask(const strata_sync_offer *offer, bool with_ledger, const char *move_warning);
+/* Whether --public is given, or an operator says yes now. Fits the `ask_public` of the library's options. */
+int sync_public_ask(void *progress, const char *url);
 
 #endif

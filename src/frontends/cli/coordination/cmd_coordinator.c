@@ -42,6 +42,7 @@ static int move_to_remote(struct cli *c, const char *person)
                                 .agreed = cli_given(c, &opt_yes),
                                 .network_ms = c->wait_ms,
                                 .ask = ask_consent,
+                                .ask_public = sync_public_ask,
                                 .progress = sync_progress_show,
                                 .arg = &progress};
     bool is_same = cli_given(c, &opt_same_repository);
@@ -191,11 +192,12 @@ static int cmd_background(struct cli *c)
 const struct cli_command cli_coordinator_commands[] = {
     {"coordinator move", "", 0, 0,
      {&opt_reason, &opt_by, &opt_force, &opt_to, &opt_accept, &opt_to_remote, &opt_from_remote, &opt_yes,
-      &opt_same_repository, &opt_allow_helper},
+      &opt_public, &opt_same_repository, &opt_allow_helper},
      "move the ledger to a Git remote or another replica (operators only)",
      "With --to-remote, every clone can claim, lock and run once, and any machine may be off. "
      "Run it on the coordinator. Anyone who can read the remote can then read the records and "
-     "the ledger, so it asks first, unless you pass --yes. Commit the file " ST_LEDGER_FILE " that it "
+     "the ledger, so it asks first, unless you pass --yes. A public repository also needs --public, or "
+     "a second yes. Commit the file " ST_LEDGER_FILE " that it "
      "writes. --from-remote makes this replica the only coordinator again. If either is "
      "interrupted, repeat it.\n\n"
      "To change hosts, give the remote its new URL, and use --to-remote again, in any clone. That "

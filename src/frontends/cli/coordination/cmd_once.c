@@ -165,11 +165,18 @@ static bool becomes_private(const struct once *o, struct st_str output)
     return st_has_secret(output) && st_screen_is_on(o->c->s);
 }
 
-static bool became_private(const struct st_once_result *kept)
+static bool has_only_note(const struct st_once_result *kept, struct st_str note)
 {
-    struct st_str note = ST_STR(SECRET_NOTE);
     return kept->out.n == 0 && kept->err.n >= note.n &&
            st_str_equal(st_text_from(kept->err, kept->err.n - note.n), note);
+}
+
+/* Why the output has become private by itself. NULL: it has not. */
+static const char *why_private(const struct st_once_result *kept)
+{
+    if (has_only_note(kept, ST_STR(ST_ONCE_WITHHELD_NOTE)))
+        return "the remote was public";
+    return has_only_note(kept, ST_STR(SECRET_NOTE)) ? "it seems to have a secret" : NULL;
 }
 
 static struct st_buf result_make(struct once *o, const struct child *child)
@@ -214,13 +221,13 @@ static int replay(struct once *o, const strata_operation *op)
             cli_warn(o->c, OUT_RESULT_CUT);
         return 0;
     }
-    if (became_private(&k) && !cli_given(o->c, &opt_private_output))
+    if (why_private(&k) != NULL && !cli_given(o->c, &opt_private_output))
         return cli_error(o->c, STRATA_CONFLICT,
                          "do not use another key; with --private-output, this call gives the exit "
                          "code without the output",
                          "not run again: %s ran %s (%s, exit %d), but its output was not saved, "
-                         "because it seems to have a secret",
-                         o->key, stamp, holder, k.exit);
+                         "because %s",
+                         o->key, stamp, holder, k.exit, why_private(&k));
 
     /* Scripts take one line of standard error for the note, and the rest for the command's. */
     const char *failed = "";
@@ -233,7 +240,7 @@ static int replay(struct once *o, const strata_operation *op)
                        "--retry 0` lets a rerun retry future failures; for this one, %s",
                        k.exit, once_again(o->key).text);
     bool is_private =
-        became_private(&k) || (k.out.n == 0 && st_str_equal(k.err, ST_STR(PRIVATE_NOTE)));
+        why_private(&k) != NULL || (k.out.n == 0 && st_str_equal(k.err, ST_STR(PRIVATE_NOTE)));
     cli_note(o->c, "not run again: %s ran %s (%s, exit %d)%s%s", o->key, stamp, holder, k.exit,
              is_private ? "" : "; this is its output", failed);
     fwrite(k.out.p, 1, k.out.n, stdout);

@@ -2,13 +2,14 @@
  * git_hook_scripts.c - see git_hook_scripts.h.
  *
  * Git runs some hooks many times in one command, so the scripts start hardly any process. They may stand above
- * the user's own lines, so they never exit or fail. Git runs them at the top of the worktree, and sets GIT_DIR
- * unless that is .git.
+ * the user's own lines, so only a guard may exit or fail. Git runs them at the top of the worktree, and sets
+ * GIT_DIR unless that is .git.
  */
 #include "frontends/cli/files/git_hook_scripts.h"
 
 #include "api/internal/front_files.h"
 #include "api/internal/front_git.h"
+#include "frontends/cli/files/commit_guard.h"
 
 #include <string.h>
 
@@ -35,6 +36,11 @@ const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
         .purpose = "sends the records before the commits",
         .sign = "--before-push",
         .script = CALL("sync \"$1\" --before-push"),
+        /* The user's lines may need the same input. */
+        .guard =
+            "strata_refs=$(cat)\n"
+            "[ ! -x \"$strata\" ] || printf '%s\\n' \"$strata_refs\" | \"$strata\" hook " GUARD_PUSH_HOOK " || exit 1\n"
+            "[ -z \"$strata_refs\" ] || exec <<END\n$strata_refs\nEND\n",
     },
     /* A pull overwrites a file that an edit has made equal to HEAD again. So does a merge, long after its fetch.
      * It sets ORIG_HEAD before it writes files, whereas a rebase does that afterwards.
@@ -45,6 +51,11 @@ const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
         .purpose = "records edits before a pull",
         .sign = "name=" AFTER_FETCH,
         .reads_input = true,
+        /* Only `git commit` sets the date and no action. A refusal would leave a pull or rebase half done. */
+        .guard =
+            "if [ \"$1\" = prepared ] && [ -n \"$GIT_AUTHOR_DATE\" ] && [ -z \"$GIT_REFLOG_ACTION\" ]; then\n"
+            "    [ ! -x \"$strata\" ] || \"$strata\" hook " GUARD_COMMIT_HOOK " || exit 1\n"
+            "fi\n",
         .script =
             "rebase=${GIT_DIR:-.git}/rebase-merge\n"
             "[ -d \"$rebase\" ] || rebase=${GIT_DIR:-.git}/rebase-apply\n"

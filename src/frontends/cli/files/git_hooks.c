@@ -2,11 +2,13 @@
 #include "frontends/cli/files/git_hooks.h"
 
 #include "api/internal/front_git.h"
+#include "api/internal/front_sharing.h"
 #include "base/os/file_replace.h"
 #include "base/os/other_process.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/common/user_file.h"
+#include "frontends/cli/files/commit_guard.h"
 #include "frontends/cli/files/git_hook_scripts.h"
 
 #include <errno.h>
@@ -51,7 +53,11 @@ static const char *script_of(struct cli *c, const struct git_hook *hook)
         return cli_format(c, "%s\n%s", st_shell_reading_parent(), hook->script);
     if (strstr(hook->script, "$strata") == NULL)
         return hook->script;
-    return cli_format(c, "strata=%s\n%s", git_program(c), hook->script);
+
+    bool guards =
+        hook->guard != NULL && commit_guard_is_on(st_git_common_file(c->s, COMMIT_GUARD_FILE).text);
+    return cli_format(c, "strata=%s\n%s%s", git_program(c), guards ? hook->guard : "",
+                      hook->script);
 }
 
 /* --- a hook in a file ------------------------------------------------------------------------- */
@@ -353,6 +359,14 @@ static const char *install(struct hook_setup *setup, const struct git_hook *hook
     return NULL;
 }
 
+/* `share` decides before it shares a folder, but an earlier release has not. */
+static void decide_on_guard(struct cli *c)
+{
+    struct st_pathname mark = st_git_common_file(c->s, COMMIT_GUARD_FILE);
+    bool is_shared = st_exists(st_path_in(strata_state_dir(c->s), ST_SHARE_FILE).text);
+    (void)commit_guard_decide(mark.text, commit_guard_is_due(c, mark.text, is_shared));
+}
+
 void git_hooks_install(struct cli *c, enum git_hooks_mode mode)
 {
     struct hook_setup setup = {c, mode, .places = ""};
@@ -360,6 +374,8 @@ void git_hooks_install(struct cli *c, enum git_hooks_mode mode)
         return;
     if (mode != GIT_HOOKS_RESTORE)
         read_places(&setup);
+    if (mode != GIT_HOOKS_FOLLOW)
+        decide_on_guard(c);
 
     const char *missing = "";
     for (int id = 0; id < GIT_HOOK_COUNT; id++) {
@@ -384,6 +400,14 @@ void git_hooks_install(struct cli *c, enum git_hooks_mode mode)
     (void)store(c, PLACES_FILE, cli_format(c, "%s\n%s", stamp_line(c->s).text, setup.places));
 }
 
+void git_hooks_add_guard(struct cli *c)
+{
+    bool may_write = c->s != NULL && !strata_is_read_only(c->s);
+    if (may_write && st_git_carries_shared_files(c->s) &&
+        !st_exists(st_git_common_file(c->s, COMMIT_GUARD_FILE).text))
+        git_hooks_install(c, GIT_HOOKS_RENEW);
+}
+
 void git_hooks_follow(struct cli *c)
 {
     struct st_pathname places = st_git_common_file(c->s, PLACES_FILE);
@@ -402,7 +426,8 @@ bool git_hooks_remove(struct cli *c, bool *removed)
 {
     const char *const notes[] = {PLACES_FILE,          PROGRAM_FILE,      ST_GIT_FIRST_WRITE_MARK,
                                  ST_GIT_MISSING_HOOKS, ST_GIT_INDEX_MARK, ST_GIT_WRITE_MARK,
-                                 ST_GIT_RESTORE_MARK,  ST_GIT_RESET_MARK, ST_GIT_WRITTEN_INDEX};
+                                 ST_GIT_RESTORE_MARK,  ST_GIT_RESET_MARK, ST_GIT_WRITTEN_INDEX,
+                                 COMMIT_GUARD_FILE};
     for (size_t i = 0; i < sizeof notes / sizeof *notes; i++)
         (void)st_file_remove(st_git_common_file(c->s, notes[i]).text);
 

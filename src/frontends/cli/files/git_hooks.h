@@ -20,6 +20,8 @@ enum git_hooks_mode {
 };
 
 void git_hooks_install(struct cli *c, enum git_hooks_mode mode);
+/* Renews the hooks of a shared folder once, if they are from before commit_guard.h. */
+void git_hooks_add_guard(struct cli *c);
 /* After an installation, notices a later change, such as a new core.hooksPath or a moved program.
  * Without one, it starts no process. */
 void git_hooks_follow(struct cli *c);

@@ -4,6 +4,7 @@ program_sources += files(
   'cmd_track.c',
   'cmd_view.c',
   'cmd_watch.c',
+  'commit_guard.c',
   'found_files.c',
   'git_hook_scripts.c',
   'git_hooks.c',

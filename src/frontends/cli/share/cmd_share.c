@@ -27,8 +27,6 @@ static const struct cli_option opt_only_projects = {
     "--only", 0, "PLACE",
     "with --clients: share only the projects of this folder, HOST or HOST/OWNER; can be repeated",
     CLI_OPTION_REPEATS};
-static const struct cli_option opt_public = {
-    "--public", 0, NULL, "with --yes: agree even if anyone can read the repository", 0};
 
 /* --- looking ---------------------------------------------------------------------------------- */
 
@@ -255,11 +253,11 @@ static void put_plan(struct share *sh, const json_t *steps, const bool has_topic
 static void warn_if_public(struct share *sh)
 {
     (void)fflush(stdout);
-    if (sh->remote.is_public)
+    if (sh->remote.public_address != NULL)
         cli_warn(sh->c,
                  "%s is public: anyone who can reach it can read all that you share, without a "
                  "login; make it private at its host",
-                 sh->remote.address);
+                 sh->remote.public_address);
 }
 
 static volatile sig_atomic_t interrupted_by;
@@ -269,7 +267,7 @@ static void note_interruption(int number)
     interrupted_by = number;
 }
 
-static int ask(struct share *sh)
+static int ask_consent(struct share *sh)
 {
     struct cli *c = sh->c;
     const char *why_not = sh->person != NULL ? cli_why_no_person(c) : NULL;
@@ -280,13 +278,6 @@ static int ask(struct share *sh)
             "run it at a terminal. On further machines, a script can use --yes",
             "creating the ledger on %s needs an operator%s", sh->remote.address, why_not);
 
-    bool would_publish =
-        sh->remote.is_public && sh->remote.is_on_public_host && !sh->remote.has_workspace;
-    if (would_publish && cli_given(c, &opt_yes) && !cli_given(c, &opt_public))
-        return cli_error(c, STRATA_DENIED,
-                         "nothing was changed; make it private, or add --public if everyone may "
-                         "read these files",
-                         "--yes does not agree to a public repository");
     if (cli_given(c, &opt_yes))
         return 0;
 
@@ -297,17 +288,32 @@ static int ask(struct share *sh)
                          sh->has_clients ? "the clients' files" : "this folder",
                          sh->remote.address);
 
-    /* The preview's repository has the shared records, so Ctrl-C must not leave it behind. */
-    (void)fflush(stdout);
-    st_on_end_signals(note_interruption);
     bool agrees = cli_confirm_text(sh->has_clients ? "Share these files?" : "Share this folder?");
-    st_on_end_signals(NULL);
-    if (interrupted_by != 0)
-        return 128 + interrupted_by;
-    if (agrees)
+    if (agrees || interrupted_by != 0)
         return 0;
     return cli_error(c, STRATA_DENIED, "--except PATH keeps a file or folder on this machine",
                      "nothing was changed");
+}
+
+/* The preview's repository has the shared records, so Ctrl-C must not leave it behind. */
+static int ask(struct share *sh, bool lacks_public_answer)
+{
+    (void)fflush(stdout);
+    st_on_end_signals(note_interruption);
+    int status = ask_consent(sh);
+    bool asks_again = status == 0 && interrupted_by == 0 && lacks_public_answer;
+    bool declines = asks_again && !sync_public_ask(&sh->progress, sh->remote.public_address);
+    st_on_end_signals(NULL);
+    if (interrupted_by != 0)
+        return 128 + interrupted_by;
+    if (!declines)
+        return status;
+
+    return cli_error(
+        sh->c, STRATA_DENIED,
+        "nothing was changed; make it private, or add --public if you are the operator "
+        "and everyone may read these files",
+        "a public repository needs an answer of its own, which --yes does not give");
 }
 
 /* --json has always had "+clone-N". The scan needs another mark, because a project may have such a name. */
@@ -328,7 +334,7 @@ static int put_json(struct share *sh, json_t *steps, json_t *pending)
         "{s:b,s:o,s:o,s:o,s:O,s:O*,s:o*}", "dry_run", cli_given(sh->c, &opt_dry_run), "folder",
         cli_string(sh->root), "remote", cli_string(sh->remote.name), "url",
         cli_string(sh->remote.address), "steps", steps, "unit", sh->unit.json, "pending", pending);
-    if (sh->remote.is_public)
+    if (sh->remote.public_address != NULL)
         (void)out_json_set(answer, "public", json_true());
     for (void *at = json_object_iter(sh->files); at != NULL;
          at = json_object_iter_next(sh->files, at))
@@ -553,6 +559,7 @@ static int look_and_share(struct share *sh)
     sync_progress_end(&sh->progress);
     bool has_topic[SHARE_TOPIC_COUNT] = {0};
     json_t *steps = status == 0 ? list_open_steps(sh, has_topic) : NULL;
+    bool lacks_public_answer = status == 0 && share_lacks_public_answer(sh);
     close_workspace(sh);
     if (status != 0)
         return status;
@@ -575,7 +582,7 @@ static int look_and_share(struct share *sh)
                         json_array_size(steps) > 0 ? "Nothing was done (--dry-run)."
                                                    : "The setup is complete.");
 
-    status = json_array_size(steps) > 0 ? ask(sh) : 0;
+    status = json_array_size(steps) > 0 ? ask(sh, lacks_public_answer) : 0;
     (void)fflush(stdout);
     begin_progress(sh);
     if (status == 0)

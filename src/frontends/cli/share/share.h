@@ -20,8 +20,8 @@ struct share_remote {
     const char *address; /* where pushes go, without a login */
     const char *branch;  /* the one to follow; NULL: it has none */
     bool is_added;
-    bool is_public;         /* it can be read without a login */
-    bool is_on_public_host; /* such as github.com; another host may be within a private network */
+    const char *public_address; /* at which it can be read without a login; NULL: none */
+    bool has_public_answer;     /* its records say that an operator has allowed that */
     bool has_workspace, has_ledger;
     bool has_other_workspace; /* than this replica, which is empty and will take that one */
 };
@@ -155,7 +155,7 @@ void share_remote_copy_login(struct share *sh, struct st_git *temp);
 /* Finds out what the remote has, and fails unless it takes pushes. Needs `temp`.
  * If the folder has no repository yet, `temp` and `hash` follow the remote's hash. */
 int share_remote_look(struct share *sh);
-/* Sets `is_public` and `is_on_public_host`. Needs `temp`. */
+/* Sets `public_address`. Needs `temp`. */
 void share_remote_probe(struct share *sh);
 
 /* --- share_branch.c --------------------------------------------------------------------------- */
@@ -166,7 +166,7 @@ const char *share_local_branch(struct share *sh);
 void share_branch_look(struct share *sh);
 /* Gives an unborn branch its first commit and its upstream, or warns why not. Changes no file of the folder. */
 int share_branch_begin(struct share *sh);
-/* Says what to run, if `git pull` would fail here or on further machines, or commits would carry an exception. */
+/* Says what to run, if `git pull` would fail here or on further machines, or if commits are not guarded. */
 void share_branch_warn(struct share *sh);
 /* Prints how to commit ST_LEDGER_FILE. If two machines did that, their branches would diverge. */
 void share_branch_advise(struct share *sh);
@@ -217,6 +217,10 @@ extern const struct share_step share_steps[];
 const char *share_file(struct cli *c);
 /* Whether the ledger would go to the remote by this run. That needs an operator. */
 bool share_creates_ledger(struct share *sh);
+/* Whether the folder's repository has the guard of commit_guard.h, or will get it. */
+bool share_guards_commits(struct share *sh);
+/* Whether the remote is public, and no operator has allowed that yet. */
+bool share_lacks_public_answer(struct share *sh);
 /* Whether the folder is tracked, and its records may go to the remote. */
 bool share_is_connected(struct share *sh);
 /* Before the steps: opens the workspace to write, if there is one, and brings its records up to date. */

@@ -171,14 +171,12 @@ void share_branch_warn(struct share *sh)
                  "secrets, or files that stay on this machine",
                  remote);
 
-    const char *exception = json_string_value(json_array_get(sh->exceptions, 0));
-    /* With --clients, a word that names no file is probably a host. */
-    if (exception != NULL && (!sh->has_clients || st_exists(share_path_of(sh, exception))))
+    bool keeps_files = sh->files != NULL || json_array_size(sh->exceptions) > 0;
+    if (keeps_files && !share_guards_commits(sh))
         cli_note(
             sh->c,
-            "Git's commits can still carry exceptions such as %s; if your machines commit, keep "
-            "those out of Git on each of them",
-            say_shown(exception).text);
+            "this repository is your own, so Git's commits can still publish the files that stay "
+            "local, such as exceptions and credentials; have Git ignore them on each machine");
 }
 
 void share_branch_advise(struct share *sh)

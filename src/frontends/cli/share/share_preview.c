@@ -11,6 +11,7 @@
 #include "api/internal/front_links.h"
 #include "api/internal/front_sharing.h"
 #include "api/internal/ledger_home.h"
+#include "api/internal/public_remote.h"
 #include "base/util/hash_map.h"
 #include "base/util/text_encoding.h"
 #include "base/util/text_scan.h"
@@ -135,6 +136,10 @@ static int list_theirs(struct share_survey *p, strata *replica)
     int code = strata_sync(replica, &options, &result);
     if (code == STRATA_DAMAGED && result.refused_count > 0)
         code = STRATA_OK; /* the real sync names that ref */
+
+    const char *public_address = sh->remote.public_address;
+    sh->remote.has_public_answer =
+        public_address != NULL && st_public_is_allowed(replica, public_address);
 
     sync_progress_show(&sh->progress, "comparing the files");
     for (const char *const *place = queue_places; code == STRATA_OK && *place != NULL; place++)
@@ -693,9 +698,7 @@ void share_preview_put(struct share *sh)
     put_list(sh, "differs",
              "Differs: the shared text wins, and yours leaves this machine as a pending item");
     put_import_warning(sh);
-    put_list(sh, "held",
-             "Is on hold for a secret, as a copy of a private file, or as an archive; `git add -A` "
-             "would still take it");
+    put_list(sh, "held", "Is on hold for a secret, as a copy of a private file, or as an archive");
     put_by_reason(sh, "stays", "Stays on this machine");
     put_by_reason(sh, "elsewhere", "Stays on another machine, and does not arrive");
     put_rules(sh, "ignores", "Rules of .gitignore, which the other machines get and adopt");

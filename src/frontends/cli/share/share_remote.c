@@ -309,20 +309,8 @@ void share_remote_probe(struct share *sh)
     const char *dir = share_has_repository(sh) ? sh->root : sh->temp.text;
     st_git_init_at(&git, ST_GIT_FOR_RECORDS, dir, &ignored);
 
-    /* Git has applied `insteadOf` only to the address of a remote that is added. */
-    char rewritten[ST_PATH_SIZE];
-    const char *const *rewrite = ST_GIT_ARGS("ls-remote", "--get-url", "--", remote->url);
-    if (!remote->is_added && st_git_line(&git, rewrite, rewritten, sizeof rewritten) != ST_OK)
-        return;
-
-    const char *address = remote->is_added ? remote->address : rewritten;
-    remote->is_public = st_git_remote_is_public(&git, address, sh->temp.text);
-
-    /* Fetches read the same records, and may use another address than pushes. */
-    const char *for_fetch = without_login(sh->c, remote->url);
-    if (!remote->is_public && remote->is_added && strcmp(for_fetch, address) != 0) {
-        address = for_fetch;
-        remote->is_public = st_git_remote_is_public(&git, address, sh->temp.text);
-    }
-    remote->is_on_public_host = st_git_address_is_on_public_host(address);
+    char address[ST_PATH_SIZE];
+    const char *name = remote->is_added ? remote->name : remote->url;
+    bool is_public = st_git_remote_readers(&git, name, sh->temp.text, address) == ST_GIT_PUBLIC;
+    remote->public_address = is_public ? cli_format(sh->c, "%s", address) : NULL;
 }

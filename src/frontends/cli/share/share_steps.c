@@ -17,8 +17,10 @@
 #include "api/internal/front_storage.h"
 #include "api/internal/home_repository.h"
 #include "api/internal/ledger_home.h"
+#include "api/internal/public_remote.h"
 #include "api/internal/remote_ledger.h"
 #include "api/internal/replica_states.h"
+#include "base/git/git_layout.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/client_paths.h"
 #include "frontends/cli/common/git_call.h"
@@ -26,6 +28,7 @@
 #include "frontends/cli/common/running_service.h"
 #include "frontends/cli/common/sync_unit.h"
 #include "frontends/cli/common/user_file.h"
+#include "frontends/cli/files/commit_guard.h"
 #include "frontends/cli/files/git_records_setup.h"
 
 static int outcome(struct share *sh, int code)
@@ -89,6 +92,24 @@ static const char *describe_repository(struct share *sh)
     return cli_format(sh->c, "make %s a Git repository", sh->root);
 }
 
+static struct st_pathname guard_mark(const struct share *sh)
+{
+    return st_git_own_file(sh->root, COMMIT_GUARD_FILE);
+}
+
+/* A clone has no commits as long as the first machine has pushed none. */
+bool share_guards_commits(struct share *sh)
+{
+    return !share_has_repository(sh) ||
+           commit_guard_is_due(sh->c, guard_mark(sh).text, sh->remote.has_workspace);
+}
+
+static int decide_on_guard(struct share *sh, bool is_on)
+{
+    struct st_pathname mark = guard_mark(sh);
+    return commit_guard_decide(mark.text, is_on) ? 0 : cli_cannot_write(sh->c, mark.text);
+}
+
 static int make_repository(struct share *sh)
 {
     struct st_pathname git_dir = st_path_in(sh->root, ".git");
@@ -102,6 +123,8 @@ static int make_repository(struct share *sh)
     struct st_fault fault;
     if (status == 0 && sh->has_clients && st_home_repository_guard(sh->root, &fault) != ST_OK)
         status = cli_error(sh->c, fault.code, fault.hint, "%s", fault.message);
+    if (status == 0)
+        status = decide_on_guard(sh, true);
     if (status != 0 && is_new)
         st_tree_remove(git_dir.text);
     return status == 0 ? share_exceptions_store(sh) : status;
@@ -222,7 +245,10 @@ int share_begin(struct share *sh)
         return status;
 
     note_own_repository(sh);
-    status = share_exceptions_store(sh);
+    if (share_has_repository(sh))
+        status = decide_on_guard(sh, share_guards_commits(sh));
+    if (status == 0)
+        status = share_exceptions_store(sh);
 
     bool may_be_behind = status == 0 && sh->files != NULL && sh->remote.has_workspace;
     return may_be_behind && has_workspace(sh) ? receive(sh) : status;
@@ -251,6 +277,30 @@ static int make_workspace(struct share *sh)
     sh->has_lost_race = made.joined && !sh->remote.has_workspace;
     int status = sh->has_lost_race ? 0 : open_workspace(sh);
     return status == 0 && sh->remote.has_workspace ? receive(sh) : status;
+}
+
+bool share_lacks_public_answer(struct share *sh)
+{
+    const char *address = sh->remote.public_address;
+    if (address == NULL || sh->remote.has_public_answer)
+        return false;
+    return sh->s == NULL || !st_public_is_allowed(sh->s, address);
+}
+
+static bool has_public_answer(struct share *sh)
+{
+    return !share_lacks_public_answer(sh);
+}
+
+static const char *describe_public_answer(struct share *sh)
+{
+    return cli_format(sh->c, "allow the public repository %s", sh->remote.public_address);
+}
+
+/* The operator has answered, or the steps would not run. */
+static int add_public_answer(struct share *sh)
+{
+    return outcome(sh, st_public_allow(sh->s, sh->remote.public_address));
 }
 
 /* --- the ledger ------------------------------------------------------------------------------- */
@@ -592,6 +642,7 @@ const struct share_step share_steps[] = {
     {"links", share_has_links, share_describe_links, share_add_links, SHARE_FILES},
     {"remote", has_remote, describe_remote, add_remote, SHARE_GIT},
     {"workspace", has_workspace, describe_workspace, make_workspace, SHARE_WORKSPACE},
+    {"public", has_public_answer, describe_public_answer, add_public_answer, SHARE_WORKSPACE},
     {"ledger", has_ledger, describe_ledger, create_ledger, SHARE_WORKSPACE},
     {"archive", has_archiving, describe_archiving, add_archiving, SHARE_WORKSPACE},
     {"exceptions", has_exceptions, describe_exceptions, share_exceptions_store, SHARE_FILES},

@@ -77,6 +77,7 @@ test('project-memory-kills', bats, args: ['-f', 'killed', files('project_memory.
   env: cli_env + in_memory + {'KILL_EVERYWHERE': '1'}, depends: [strata, strata_mortal], timeout: 900)
 command_tests += {'claude-imports': files('claude_imports.bats')}
 command_tests += {'skill-links': files('skill_links.bats')}
+command_tests += {'commit-guard': files('commit_guard.bats')}
 command_tests += {'share-public': files('share_public.bats')}
 command_tests += {'home-repository': files('home_repository.bats')}
 command_tests += {'switch-to-clients': files('switch_to_clients.bats')}

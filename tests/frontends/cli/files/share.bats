@@ -319,14 +319,10 @@ rule_is() { # rule_is FOLDER [ON, DAYS, DROP]
     has "$stderr" "--allow-unrelated-histories origin"
 }
 
-@test "it says what commits can carry, and a pull does not overwrite an exception" {
+@test "a pull does not overwrite an exception" {
     put a/IDENTITY.md 'I am a.'
     create
     put b/IDENTITY.md 'I am b.'
-    put b/keys.md "$TOKEN"
-    join --dry-run --except IDENTITY.md
-    has "$stderr" "commits can still carry exceptions such as IDENTITY.md"
-    has "$output" '`git add -A` would still take it'
     join --except IDENTITY.md
 
     git -C a commit -qm one && git -C a push -q

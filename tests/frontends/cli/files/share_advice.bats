@@ -29,7 +29,6 @@ END
     put a/QUEUE.md '- [ ] rent'
     create --except private/
     same "$(sed -n '/^This will/,/^Leaves/p' <<<"$output" | grep -c '^  ')" 4
-    same "$(grep -c 'can still carry' <<<"$output")" 1
     has "$output" "The service is set up"
     has "${lines[-1]}" "strata notify add"
     local first=$output

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# share_public.bats - `strata share` notices a repository that anyone can read.
+# share_public.bats - records go to a repository that anyone can read only after an answer to that.
 # shellcheck disable=SC2154
 
 load ../../../support/helpers
@@ -37,13 +37,131 @@ is_public() { # is_public URL true|null
     json ".data.public == $2"
 }
 
-@test "on the user's own host, the preview and the last line warn, and --yes agrees" {
+# `a` has code, and a workspace with a task. Git has a login for the host.
+begin_project() {
     start_host
-    person 0 -C a share "http://ann:my-login@$PLACE/hub" --yes
+    git config --global credential.helper store
+    put "$HOME/.git-credentials" "http://ann:login@$PLACE"
+    URL=http://$PLACE/hub
+    git init -q a
+    git -C a commit -q --allow-empty -m Begin
+    git -C a remote add origin "$URL"
+    git -C a push -q origin HEAD
+    strata -C a init --name a >/dev/null
+    strata -C a add -q 'first task'
+}
+
+# The ledger is on a repository that has become public since the last check. `b` has joined before.
+turn_public() {
+    begin_project
+    touch private
+    person 0 -C a coordinator move --to-remote origin --yes
+    git clone -q "$URL" b
+    strata -C b init --name b >/dev/null
+    rm private
+    rm -f {a,b}/.git/strata/sync/readers-*
+}
+
+has_no_records() {
+    same "$(git -C hub for-each-ref refs/strata)" ""
+}
+
+has_item() { # has_item FOLDER true|false
+    try 0 -C "$1" pending --json
+    json "any(.data.cases[]; .subject == \"public-remote\") == $2"
+}
+
+@test "on the user's own host, --yes does not agree, and neither does a yes to the usual question" {
+    start_host
+    url=http://ann:my-login@$PLACE/hub
+    person 4 -C a share "$url" --yes
+    run -4 script -qec "$STRATA -C a share $url" /dev/null <<<$'y\nn'
+    has "$output" "of this workspace public? [y/N]"
+    has_no_records
+
+    run -0 script -qec "$STRATA -C a share $url" /dev/null <<<$'y\ny'
     same "$(grep -c "http://$PLACE/hub is public" <<<"$output")" 2
-    has "${lines[-1]}" "is public"
-    has "$output" "web page will show no shared files"
     is_public origin true
+    is_complete a
+}
+
+@test "no command sends the first records without --public, which an agent cannot give" {
+    begin_project
+    person 4 -C a coordinator move --to-remote origin --yes
+    has "$output" "--public"
+    try 4 -C a sync origin --yes
+    try 4 -C a sync "$URL" --yes --ledger
+    try 4 -C a init --git-records
+    CLAUDECODE=1 try 4 -C a sync origin --yes --public
+    try 0 -C a once --key export -- echo customer-list
+    has_no_records
+    has_item a false
+
+    run -0 script -qec "$STRATA -C a coordinator move --to-remote origin" /dev/null <<<$'y\ny'
+    git -C hub rev-parse -q --verify refs/strata/ledger
+}
+
+@test "the answer reaches other machines and jobs, and covers no other repository" {
+    begin_project
+    touch private
+    try 0 -C a sync origin --yes
+    git clone -q "$URL" b
+    strata -C b init --name b >/dev/null
+    rm private
+    person 0 -C a coordinator move --to-remote origin --yes --public
+
+    try 0 -C b sync origin --yes
+    git clone -q "$URL" job
+    try 0 -C job init --ephemeral
+    try 0 -C job fact set build state green
+
+    git init -q --bare --template= second
+    git -C a remote set-url origin "http://$PLACE/second"
+    person 4 -C a coordinator move --to-remote origin --yes
+    same "$(git -C second for-each-ref)" ""
+}
+
+@test "an existing workspace keeps new records and outputs local, while keys, locks and claims go on" {
+    turn_public
+    strata -C a fact set -q api host local-fact
+    strata -C a add -q local-task
+    try 0 -C a once --key export -- echo local-output
+    same "$output" local-output
+    try 0 -C a lock deploy -- true
+    try 0 -C a next --agent ann
+    try 0 -C a "done" 1 --agent ann --result local-result
+    try 4 -C a sync
+    has_item a true
+    has "$(strata -C a show 1)" local-result
+
+    try 113 -C b once --key export -- echo local-output
+    has "$stderr" "the remote was public"
+    git clone -q "$URL" job
+    try 0 -C job init --ephemeral
+    try 4 -C job fact set build state local-job
+    try 0 -C job once --key nightly -- echo local-job
+    is_not_on_hub local-
+
+    try 0 -C a sync --public
+    has_item a false
+    try 0 -C b sync
+    has_item b false
+    same "$(strata -C b fact get api host)" local-fact
+    has "$(strata -C b show 1)" local-result
+}
+
+@test "a hold outlasts a silent host, and ends when the repository is private" {
+    turn_public
+    strata -C a fact set -q api host local-fact
+    try 4 -C a sync
+    git -C a config http.extraHeader 'Authorization: token'
+    touch silent
+    try 4 -C a sync
+    is_not_on_hub local-fact
+
+    mv silent private
+    try 0 -C a sync
+    has_item a false
 }
 
 @test "no kind of login makes a private repository look public" {
@@ -65,7 +183,7 @@ is_public() { # is_public URL true|null
     is_public short:hub null
 }
 
-@test "on a public host, the first machine needs --public or an answer, and others join as before" {
+@test "on a public host, the first machine needs --public or an answer, and others join without" {
     start_host
     git config --global url."http://$PLACE/".insteadOf https://github.com/ann/
     url=git@github.com:ann/hub

@@ -164,8 +164,8 @@ class OwnEntities(AgentsCase):
     def test_an_agents_search(self):
         self.fill()
         found = json.dumps(self.local("search", CANARY, "--agent", "ada", "--limit", "0"))
-        only_numbers = ["strata:archive"]  # so it cannot get the canary
-        self.assertEqual([row.entity for row in ROWS if f'"{row.entity}"' not in found], only_numbers)
+        without_text = ["strata:archive", "strata:public"]  # so they cannot get the canary
+        self.assertEqual([row.entity for row in ROWS if f'"{row.entity}"' not in found], without_text)
 
         # Only the text leaves out what is not for agents.
         text = self.workspace.run(["search", CANARY, "--agent", "ada", "--limit", "0"]).stdout

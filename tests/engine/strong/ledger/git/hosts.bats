@@ -25,6 +25,7 @@ serve_hub() { # sets HUB to its address, without the scheme; see git_host.py
     host=$!
     eventually test -s "$TOP/port"
     export no_proxy=127.0.0.1
+    git config --global http.userAgent member
     HUB=127.0.0.1:$(<"$TOP/port")/hub
 }
 

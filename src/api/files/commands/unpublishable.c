@@ -1,0 +1,142 @@
+/* unpublishable.c - finds the files that commits would publish, although Strata keeps them local. See front_git.h. */
+#include "api/files/list/linked_worktree.h"
+#include "api/files/recording/new_secrets.h"
+#include "api/files/rules/exceptions.h"
+#include "api/files/versions/known_lines.h"
+#include "api/internal/front_git.h"
+#include "base/os/path_names.h"
+#include "base/util/text_scan.h"
+
+#include <stdio.h>
+
+struct commit_search {
+    strata *s;
+    struct st_git git;
+    struct st_file_list list; /* of the main worktree, which has the exceptions of all */
+    struct st_buf allowed;    /* paths, each with a NUL */
+    char reason[128];
+    bool has_failed; /* to read an object */
+};
+
+/* Submodules, deleted files and huge ones have no text to read. The text is lent until the next call. */
+static struct st_str text_of(struct commit_search *c, struct st_str id)
+{
+    char name[ST_OBJECT_ID_SIZE];
+    struct st_str text;
+    (void)snprintf(name, sizeof name, "%.*s", (int)id.n, id.p);
+    enum st_code code = st_git_object_read(&c->git, name, ST_FILE_SIZE_MAX, &text);
+    c->has_failed |= code != ST_OK && code != ST_NOT_FOUND && code != ST_LIMIT;
+    return code == ST_OK ? text : ST_STR("");
+}
+
+static bool is_excepted(struct commit_search *c, const char *path)
+{
+    for (const struct st_file_entry *e = c->list.list; e < c->list.list + c->list.count; e++)
+        if (st_entry_is_exception(e) && strcmp(e->path, "./") != 0 &&
+            st_path_covers(c->s->files->root, e->path, path))
+            return true;
+    return false;
+}
+
+static bool is_shared(struct commit_search *c, const struct st_file_entry *e, struct st_str id)
+{
+    if (e == NULL || e->is_dropped || e->problem == ST_PROBLEM_SECRET)
+        return false;
+    if (!e->file.holds_edits)
+        return true;
+
+    struct st_shared_past past;
+    return st_shared_past_read(c->s, e->path, text_of(c, id), &past) == STRATA_OK &&
+           (past.has_text || past.had_text);
+}
+
+/* A secret that a parent or the records have is not this commit's doing. */
+static const char *secret_reason(struct commit_search *c, struct st_str id,
+                                 struct st_str parent_ids)
+{
+    struct st_found_secret secret;
+    struct st_str text = text_of(c, id);
+    if (!st_secret_next(&text, &secret))
+        return NULL;
+
+    while (parent_ids.n > 0)
+        st_secrets_add_known(c->s, text_of(c, st_take_until(&parent_ids, ' ')));
+    if (!st_new_secret_find(c->s, (struct st_outgoing_text){.text = text_of(c, id)}, &secret))
+        return NULL;
+
+    (void)snprintf(c->reason, sizeof c->reason, "has what looks like %s", secret.kind);
+    return c->reason;
+}
+
+/* `change` is ":MODE MODE ID ID STATUS". Each further parent adds a colon, a mode and an id. NULL: it may leave. */
+static const char *file_reason(struct commit_search *c, struct st_str change, const char *path)
+{
+    for (size_t modes = strspn(change.p, ":") + 1; modes > 0; modes--)
+        (void)st_take_until(&change, ' ');
+    (void)st_take_last(&change, ' ');
+    struct st_str id = st_take_last(&change, ' ');
+    bool is_deleted = strspn(id.p, "0") == id.n;
+    if (is_deleted || st_text_lists(st_buf_str(&c->allowed), '\0', st_str_of(path)))
+        return NULL;
+
+    const struct st_file_entry *e = st_file_list_find(&c->list, c->s->files->root, path);
+    if (e != NULL && (e->refusal == ST_REFUSAL_COPY || e->refusal == ST_REFUSAL_ARCHIVE))
+        return "is on hold, because it may have the text of a private file";
+    if (!is_shared(c, e, id)) {
+        bool is_tracked = e != NULL && !e->is_dropped;
+        if (!is_tracked && is_excepted(c, path))
+            return "is excepted";
+        if (st_path_is_named_like_credentials(path))
+            return "is named like credentials";
+    }
+    return secret_reason(c, id, change);
+}
+
+/* Parents come first, because their secrets count as known afterwards. */
+static bool list_changes(struct commit_search *c, const char *revisions, struct st_buf *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf commits = st_buf_new();
+    struct st_git_call walk = {ST_GIT_ARGS("rev-list", "--ignore-missing", "--topo-order",
+                                           "--reverse", "--stdin", "--not", "--remotes"),
+                               .input = st_str_of(revisions), .out = &commits};
+    if (st_git_must(&c->git, &walk) != ST_OK)
+        return false;
+
+    struct st_git_call diff = {
+        ST_GIT_ARGS("diff-tree", "--stdin", "--always", "--root", "-r", "-c", "--raw", "-z"),
+        .input = st_buf_str(&commits), .out = out};
+    return commits.n == 0 || st_git_must(&c->git, &diff) == ST_OK;
+}
+
+int st_unpublishable_each(strata *s, const char *revisions, st_unpublishable_visit *visit,
+                          void *arg)
+{
+    if (!st_files_find(s))
+        return st_files_no_tree(s);
+
+    struct st_fault fault;
+    struct commit_search c = {.s = s, .allowed = st_buf_new()};
+    ST_AUTO(st_buf_release) struct st_buf changes = st_buf_new();
+    st_git_init_at(&c.git, ST_GIT_FOR_RECORDS, s->files->root, &fault);
+    st_files_load_main_list(s, "tracked", &c.list);
+    int code = st_exceptions_apply(s, &c.list) ? STRATA_OK : st_lib_no_memory(s);
+    if (code == STRATA_OK && !list_changes(&c, revisions, &changes))
+        code = st_lib_fault(s, &fault);
+    if (changes.n > 0)
+        (void)st_git_ask(&c.git, &c.allowed, "config", "-z", "--get-all", ST_GIT_ALLOWED_SETTING);
+
+    for (struct st_str rest = st_buf_str(&changes); code == STRATA_OK && rest.n > 0;) {
+        struct st_str item = st_take_until(&rest, '\0');
+        const char *path = item.p[0] == ':' ? st_take_until(&rest, '\0').p : NULL;
+        const char *reason =
+            path != NULL ? file_reason(&c, item, path) : secret_reason(&c, item, ST_STR(""));
+        if (reason != NULL)
+            visit(arg, path, reason);
+        if (c.has_failed)
+            code = st_lib_fault(s, &fault);
+    }
+    st_git_release(&c.git);
+    st_file_list_release(&c.list);
+    st_buf_release(&c.allowed);
+    return code;
+}

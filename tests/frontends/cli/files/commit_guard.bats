@@ -1,0 +1,142 @@
+#!/usr/bin/env bats
+# commit_guard.bats - Git publishes nothing that `share` keeps local.
+# shellcheck disable=SC2154
+
+load ../../../support/helpers
+load ../../../support/remote_ledger
+load ../../../support/share_command
+
+is_refused() { # is_refused WORDS GIT-ARGUMENT...
+    run ! git "${@:2}"
+    has "$output" "$1"
+    has "$output" "strata.allowCommit FILE"
+}
+
+refuses_env() { # refuses_env FOLDER
+    put "$1/.env" LOGIN=plain-login
+    git -C "$1" add -A
+    is_refused ".env is named like credentials" -C "$1" commit -m Backup
+}
+
+staged() {
+    git -C "$1" diff --cached --name-only -- . ':!.strata-ledger' | xargs
+}
+
+@test "the usual backup is refused with each file's name, and works once Git ignores them" {
+    put a/MEMORY.md '- A note.'
+    put a/.env LOGIN=plain-login
+    put a/credentials.json '{"login": "plain-login"}'
+    put a/.aws/credentials plain-login
+    put a/private/diary.md plain-diary
+    put a/.mcp.json "{\"token\": \"$TOKEN\"}"
+    put a/.editorconfig 'root = true'
+    put a/.env.example LOGIN=
+    create --except private
+    hasnt "$output" "can still publish"
+    echo "- The token is $TOKEN" >>a/MEMORY.md
+
+    git -C a add -A
+    is_refused "private/diary.md is excepted" -C a commit --no-verify -m Backup
+    for file in .env credentials.json .aws/credentials; do has "$output" " $file is named like credentials"; done
+    for file in MEMORY.md .mcp.json; do has "$output" " $file has what looks like"; done
+    hasnt "$output" "$TOKEN"
+    git -C a push -q
+
+    put a/MEMORY.md '- A note.'
+    put a/.gitignore .env credentials.json .aws private .mcp.json
+    git -C a reset -q
+    backup a
+    same "$(git -C a ls-tree -r --name-only '@{upstream}' | xargs)" ".editorconfig .env.example .gitignore .strata-ledger MEMORY.md"
+    for text in plain-login plain-diary "$TOKEN"; do is_not_on_hub "$text"; done
+}
+
+@test "an operator can allow a file or a secret, and a message is screened too" {
+    put a/MEMORY.md '- A note.'
+    create
+    refuses_env a
+    git -C a config --add strata.allowCommit .env
+    is_refused "the commit message has what looks like" -C a commit -m "Use $TOKEN"
+    git -C a commit -qm Backup
+
+    echo "- The token is $TOKEN" >>a/MEMORY.md
+    is_refused "MEMORY.md has what looks like" -C a commit -am Token
+    person 0 -C a track --allow-secret MEMORY.md
+    git -C a commit -qam Token
+    git -C a push -q
+}
+
+@test "a push is refused for an earlier commit or a stash, and the user's hook keeps its input" {
+    put a/MEMORY.md '- A note.'
+    put a/diary.md plain-diary
+    create
+    echo "cat >'$TOP/pushed'" >>a/.git/hooks/pre-push
+    git -C a push -q
+    has "$(cat pushed)" refs/heads/
+
+    git -C a commit -qm One
+    strata -C a track --except diary.md
+    git -C a rm -q diary.md
+    git -C a commit -qm Two
+    is_refused "diary.md is excepted" -C a push
+
+    put a/.env LOGIN=plain-login
+    git -C a stash -qu
+    is_refused ".env is named like credentials" -C a push origin stash:refs/heads/saved
+    is_not_on_hub plain-login
+}
+
+@test "a machine that joins or clones has the guard too, and so has a linked worktree" {
+    put a/MEMORY.md '- A note.'
+    create --except private
+    git clone -q "$HUB" early 2>/dev/null
+    git -C a commit -qm One
+    git -C a push -q origin HEAD:main
+    git clone -q "$HUB" late
+    for folder in b early late; do
+        try 0 -C $folder share "$HUB" --yes --name $folder
+        refuses_env $folder
+    done
+
+    git -C a worktree add -q ../linked
+    put linked/private/diary.md plain-diary
+    refuses_env linked
+    has "$output" "private/diary.md is excepted"
+}
+
+@test "a repository that 0.11.0 has created gets the guard with the first command" {
+    find_old
+    put a/MEMORY.md '- A note.'
+    STRATA=$old create
+    strata -C a status >/dev/null
+    refuses_env a
+}
+
+@test "in the user's own repository, the preview says that commits can publish, and Git refuses nothing" {
+    git init -q a
+    git -C a commit -q --allow-empty -m Begin
+    put a/.env LOGIN=plain-login
+    create
+    has "$output" "commits can still publish the files that stay local"
+    git -C a add -A
+    git -C a commit -qm Backup
+}
+
+@test "Strata unstages its own files for an exception or a hold, and stages them again after the hold" {
+    git init -q a
+    put a/private/old.md committed
+    git -C a add -A
+    git -C a commit -qm Begin
+    for name in MEMORY.md diary.md other.md private/new.md; do put a/$name "- In $name."; done
+    create
+    same "$(staged a)" "MEMORY.md diary.md other.md private/new.md"
+
+    strata -C a track --except private/
+    strata -C a untrack diary.md
+    echo "- The token is $TOKEN" >>a/MEMORY.md
+    syncs a a
+    same "$(staged a)" other.md
+
+    put a/MEMORY.md '- No token.'
+    syncs a
+    same "$(staged a)" "MEMORY.md other.md"
+}
