@@ -201,6 +201,7 @@ titles_are() { # titles_are LIST
 
 @test "a pull while a file is on hold for a secret asks for a check, and never quotes the secret" {
     share_notes
+    git -C a config strata.allowCommit notes.md
     sed -i "/train/d; /plants/a - $TOKEN" a/notes.md
     sed -i 's/Monday/Friday/; s/plants/roses/' b/notes.md
     exchange

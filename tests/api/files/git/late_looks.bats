@@ -47,6 +47,7 @@ web_edits() { # web_edits SED
 
 @test "a rebase does not import commits from the time when a file was private" {
     share_notes --except diary.md
+    git -C a config strata.allowCommit diary.md
     for line in '- zebra' '- harmless'; do
         put a/diary.md "$line"
         commit a

@@ -103,6 +103,19 @@ staged() {
     has "$output" "private/diary.md is excepted"
 }
 
+@test "with core.hooksPath, a current Git runs the guard from its configuration" {
+    [ -n "${STRATA_NEW_GIT:-}" ] || skip "set STRATA_NEW_GIT to a directory with a current Git"
+    export PATH=$STRATA_NEW_GIT:$PATH
+    put a/diary.md plain-diary
+    create
+    git -C a config core.hooksPath "$TOP/hooks"
+    syncs a
+    git -C a commit -qm One
+    refuses_env a
+    strata -C a track --except diary.md
+    is_refused "diary.md is excepted" -C a push
+}
+
 @test "a repository that 0.11.0 has created gets the guard with the first command" {
     find_old
     put a/MEMORY.md '- A note.'
