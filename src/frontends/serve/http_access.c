@@ -2,15 +2,12 @@
  * http_access.c - which requests the server answers.
  *
  * A browser sends a cookie to every port of a host, so also to an agent's development server.
- * That is why the cookie has only the half of the key that allows reading. The page keeps the other
- * half in its own storage, which is bound to the port, and adds it to actions.
+ * That is why the page keeps the key in its own storage, which is bound to the port, and adds it to
+ * each request. The first half of the key allows only reading.
  */
 #include "frontends/serve/serve.h"
 
 #include <stdio.h>
-
-/* Browsers keep a cookie for 400 days at most. */
-#define COOKIE_SECONDS (400 * 24 * 60 * 60)
 
 /* Any port is fine: `ssh -L` may use another one. */
 static bool is_loopback(const char *host)
@@ -41,17 +38,10 @@ enum serve_access serve_access_of(const struct serve_request *r)
 {
     const char *key = r->server->link.key;
     struct st_str header = st_str_of(serve_header(r, "Authorization"));
-    const char *given =
-        st_take_text(&header, "Bearer ")
-            ? header.p
-            : MHD_lookup_connection_value(r->connection, MHD_COOKIE_KIND, r->server->cookie);
+    const char *given = st_take_text(&header, "Bearer ") ? header.p : NULL;
     if (page_key_matches(given, key, PAGE_KEY_SIZE))
         return SERVE_PERSON;
-    if (!page_key_matches(given, key, PAGE_KEY_HALF))
-        return SERVE_STRANGER;
-    const char *proof = serve_header(r, "Strata-Proof");
-    return page_key_matches(proof, key + PAGE_KEY_HALF, PAGE_KEY_HALF) ? SERVE_PERSON
-                                                                       : SERVE_READER;
+    return page_key_matches(given, key, PAGE_KEY_HALF) ? SERVE_READER : SERVE_STRANGER;
 }
 
 /* Each request books its share of a second. The bookings may run ahead of the clock by a burst. */
@@ -66,20 +56,34 @@ bool serve_admit(struct serve *server, enum serve_access access)
     return false;
 }
 
-enum MHD_Result serve_sign_in(const struct serve_request *r, const char *key)
+/* Up to 0.11.0, a cookie had the first half of the key. Browsers keep it until the server deletes it. */
+static const char *cookie_of(const struct serve_request *r)
 {
-    char cookie[256], location[128] = "/"; /* after a wrong key, the page says what to do */
+    return MHD_lookup_connection_value(r->connection, MHD_COOKIE_KIND, r->server->key_name);
+}
+
+bool serve_brings_key(const struct serve_request *r)
+{
+    return serve_parameter(r, "key") != NULL || cookie_of(r) != NULL;
+}
+
+enum MHD_Result serve_sign_in(const struct serve_request *r)
+{
+    const char *name = r->server->key_name, *key = r->server->link.key;
+    char no_cookie[64], location[128] = "/"; /* after a wrong key, the page says what to do */
     struct MHD_Response *response =
         MHD_create_response_from_buffer(0, NULL, MHD_RESPMEM_PERSISTENT);
     if (response == NULL)
         return MHD_NO;
-    if (page_key_matches(key, r->server->link.key, PAGE_KEY_SIZE)) {
-        (void)snprintf(cookie, sizeof cookie,
-                       "%s=%.*s; Max-Age=%d; Path=/; HttpOnly; SameSite=Strict", r->server->cookie,
-                       PAGE_KEY_HALF, key, COOKIE_SECONDS);
-        (void)snprintf(location, sizeof location, "/#proof=%s", key + PAGE_KEY_HALF);
-        (void)MHD_add_response_header(response, "Set-Cookie", cookie);
-    }
+
+    if (page_key_matches(serve_parameter(r, "key"), key, PAGE_KEY_SIZE))
+        (void)snprintf(location, sizeof location, "/#%s=%s", name, key);
+    else if (page_key_matches(cookie_of(r), key, PAGE_KEY_HALF))
+        (void)snprintf(location, sizeof location, "/#%s=%.*s", name, PAGE_KEY_HALF, key);
     (void)MHD_add_response_header(response, "Location", location);
+
+    (void)snprintf(no_cookie, sizeof no_cookie, "%s=; Max-Age=0; Path=/", name);
+    if (cookie_of(r) != NULL)
+        (void)MHD_add_response_header(response, "Set-Cookie", no_cookie);
     return serve_send(r, MHD_HTTP_SEE_OTHER, "text/plain", response);
 }

@@ -31,6 +31,8 @@ enum MHD_Result serve_send(const struct serve_request *r, unsigned status, const
     if (response == NULL)
         return MHD_NO;
     enum MHD_Result sent = MHD_add_response_header(response, "Content-Type", type);
+    if (sent == MHD_YES)
+        sent = MHD_add_response_header(response, "Strata-Key-Name", r->server->key_name);
     for (size_t i = 0; sent == MHD_YES && i < sizeof safety_headers / sizeof safety_headers[0]; i++)
         sent = MHD_add_response_header(response, safety_headers[i][0], safety_headers[i][1]);
     if (sent == MHD_YES)

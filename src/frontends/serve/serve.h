@@ -45,7 +45,7 @@ struct serve {
     const char *program, *own_program, *tree, *state_dir, *person;
     struct page_link link;
     struct agents_server *agents;
-    char cookie[32];    /* its name; cookies ignore ports, so each key has its own */
+    char key_name[32];  /* no secret; tells the page which of its keys this server takes */
     uint32_t changes;   /* counts up; streams sleep on it */
     atomic_uint writes; /* the changes that a write caused, and not the timer */
     atomic_uint streams;
@@ -82,8 +82,9 @@ bool serve_is_local(const struct serve_request *r);
 enum serve_access serve_access_of(const struct serve_request *r);
 /* False: too many requests. Each level has its own limit, so strangers cannot use up a person's. */
 bool serve_admit(struct serve *server, enum serve_access access);
-/* Answers the link: sets the cookie, and takes the key out of the address. */
-enum MHD_Result serve_sign_in(const struct serve_request *r, const char *key);
+bool serve_brings_key(const struct serve_request *r);
+/* Answers such a request: hands the key to the page, in a fragment that the page then removes. */
+enum MHD_Result serve_sign_in(const struct serve_request *r);
 
 /* --- http_replies.c --------------------------------------------------------------------------- */
 

@@ -89,7 +89,7 @@ int main(int argc, char **argv)
     server.tree = argv[ARG_TREE];
     server.state_dir = argv[ARG_STATE_DIR];
     server.person = argv[ARG_PERSON];
-    (void)snprintf(server.cookie, sizeof server.cookie, "strata-%08x",
+    (void)snprintf(server.key_name, sizeof server.key_name, "strata-%08x",
                    (unsigned)st_checksum(server.link.key, PAGE_KEY_HALF));
     st_end_on_closed_pipe(false);
     if (!serve_start(&server, listener)) {

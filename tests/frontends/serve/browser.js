@@ -14,7 +14,7 @@ export const browser = await chromium.launch({
 /** Exceptions, breaches of the security policy, and requests to other hosts. @type {string[]} */
 export const faults = [];
 
-/** A page with its own cookies. */
+/** A page with its own storage. */
 export async function newPage() {
   const page = await browser.newPage({
     viewport: { width: WIDTHS[0], height: 900 },

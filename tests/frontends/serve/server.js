@@ -64,19 +64,23 @@ describe('strata serve', () => {
       await expect(401, '/api/read', headers, [['status']]);
       await expect(401, '/api/run', headers, approve);
     }
-    assert.equal((await send('/?key=wrong', {})).resume().headers['set-cookie'], undefined);
+    assert.equal((await send('/?key=wrong', {})).resume().headers.location, '/');
     const input = JSON.stringify({ commands: [approve], person: 'bob', key: '0'.repeat(64) });
     assert.equal(spawnSync(STRATA, ['page-request'], { ...w.options, input }).status, 4);
     assert.equal(w.read('op', 'show', 'drop').approved, false);
   });
 
-  test('lets the cookie alone read, but not act', async () => {
+  test('lets half the key read, but not act', async () => {
+    const half = { Authorization: `Bearer ${w.key.slice(0, 32)}` };
+    await expect(200, '/api/status', half);
+    await expect(401, '/api/run', half, approve);
+  });
+
+  test('sets no cookie, and accepts none', async () => {
     const { headers } = (await send(`/?key=${w.key}`, {})).resume();
-    const cookie = String(headers['set-cookie']);
-    assert.match(cookie, /HttpOnly; SameSite=Strict/);
+    assert.equal(headers['set-cookie'], undefined);
     assert.match(String(headers['content-security-policy']), /^default-src 'none'; script-src 'self';/);
-    await expect(200, '/api/status', { Cookie: cookie.split(';')[0] });
-    await expect(401, '/api/run', { Cookie: cookie.split(';')[0] }, approve);
+    await expect(401, '/api/status', { Cookie: `${headers['strata-key-name']}=${w.key.slice(0, 32)}` });
   });
 
   test('refuses other hosts and origins, but accepts a forwarded port', async () => {
@@ -206,9 +210,8 @@ describe('strata serve', () => {
 
   test('keeps its link over a restart, unless a person asks for a new key', async () => {
     const [link, old] = [w.link, keyed()];
-    const cookieName = async () =>
-      String((await send(`/?key=${w.key}`, keyed())).resume().headers['set-cookie']).split('=')[0];
-    const oldName = await cookieName();
+    const keyName = async () => (await send('/', keyed())).resume().headers['strata-key-name'];
+    const oldName = await keyName();
     for (const option of ['--new-key', '--by zoe']) assert.match(w.type(`strata serve ${option}`), /stop it first/);
     await w.stop();
     await w.serve();
@@ -217,7 +220,7 @@ describe('strata serve', () => {
     await w.serve('--new-key');
     await expect(401, '/api/status', old);
     // Through `ssh -L`, a browser can reach two servers that have the same port.
-    assert.notEqual(await cookieName(), oldName);
+    assert.notEqual(await keyName(), oldName);
     await expect(200, '/api/status');
   });
 

@@ -7,26 +7,42 @@ const SILENCE_MS = 15000;
 const HIDDEN_MS = 30000;
 /** A little longer than the server lets a command run. */
 const REQUEST_MS = 65000;
+const KEY_SIZE = 64;
 
 /** What the server says about itself. `page` is the checksum of the page's files. */
 export const server = { person: '', login: '', tree: '', page: '', isNewer: false };
 
-/** Keeps the second half of the key, which the link brings. See http_access.c. */
-export function keepProof() {
-  if (!location.hash.startsWith('#proof=')) return;
-  localStorage.setItem('proof', location.hash.slice('#proof='.length));
+/** The name of the key that the server takes. It is known only while the stream is open. @type {string | null} */
+let keyName = null;
+
+/** Keeps the key that the link brings. See http_access.c. */
+export function keepKey() {
+  const [, name, key] = /^#(strata-[\da-f]{8})=([\da-f]+)$/.exec(location.hash) ?? [];
+  if (!name) return;
+
+  // The cookie of 0.11.0 brings only the first half. That release has stored the second one here.
+  const rest = key.length < KEY_SIZE ? (localStorage.getItem('proof') ?? '') : '';
+  localStorage.setItem(name, key + rest);
   history.replaceState(null, '', '/');
+}
+
+/** Another server may have taken the port. So a server gets only the key that it has named.
+ * @param {AbortSignal} signal */
+async function authorization(signal) {
+  const name = keyName ?? (await fetch('icon.svg', { method: 'HEAD', signal })).headers.get('Strata-Key-Name');
+  return `Bearer ${localStorage.getItem(name ?? '') ?? ''}`;
 }
 
 /** Never throws: a lost connection is an error like any other.
  * @param {string} path @param {unknown} body @returns {Promise<any>} */
 export async function post(path, body) {
   try {
+    const signal = AbortSignal.timeout(REQUEST_MS);
     const response = await fetch(path, {
       method: 'POST',
-      headers: { 'Content-Type': 'application/json', 'Strata-Proof': localStorage.getItem('proof') ?? '' },
+      headers: { 'Content-Type': 'application/json', Authorization: await authorization(signal) },
       body: JSON.stringify(body),
-      signal: AbortSignal.timeout(REQUEST_MS),
+      signal,
     });
     return await response.json();
   } catch {
@@ -40,11 +56,32 @@ export async function post(path, body) {
   }
 }
 
+/** Reads the server's events until the stream ends. An EventSource cannot send the key.
+ * @param {AbortSignal} signal @param {(name: string, data: string) => void} onEvent */
+async function readEvents(signal, onEvent) {
+  const response = await fetch('events?entries=no', {
+    headers: { Authorization: await authorization(signal) },
+    signal,
+  });
+  if (!response.ok || !response.body) return;
+
+  keyName = response.headers.get('Strata-Key-Name');
+  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+  let rest = '';
+  for (let piece = await reader.read(); !piece.done; piece = await reader.read()) {
+    const events = (rest + piece.value).split('\n\n');
+    rest = events.pop() ?? '';
+    for (const event of events) {
+      const [, name, data] = /^event: (\w+)\ndata: ([^\n]*)/m.exec(event) ?? [];
+      onEvent(name, data);
+    }
+  }
+}
+
 /** Calls `look` whenever the state or the connection may have changed.
  * @param {() => void} look */
 export function listen(look) {
-  /** @type {EventSource | undefined} */
-  let stream;
+  let stream = new AbortController();
   let timer = 0;
 
   /** @param {number} ms */
@@ -54,18 +91,29 @@ export function listen(look) {
     look();
   }
 
-  function connect() {
-    stream?.close();
+  /** @param {string} name @param {string} data */
+  function onEvent(name, data) {
+    if (name === 'change') lookAndReconnectIn(SILENCE_MS);
+    if (name !== 'hello') return;
+
+    const hello = JSON.parse(data);
+    server.isNewer ||= server.page !== '' && server.page !== hello.page;
+    Object.assign(server, hello);
+  }
+
+  async function connect() {
+    stream.abort();
+    stream = new AbortController();
+    keyName = null;
     lookAndReconnectIn(document.hidden ? HIDDEN_MS : SILENCE_MS);
     if (document.hidden) return;
-    stream = new EventSource('events?entries=no');
-    stream.addEventListener('change', () => lookAndReconnectIn(SILENCE_MS));
-    stream.addEventListener('error', () => lookAndReconnectIn(RETRY_MS));
-    stream.addEventListener('hello', event => {
-      const hello = JSON.parse(event.data);
-      server.isNewer ||= server.page !== '' && server.page !== hello.page;
-      Object.assign(server, hello);
-    });
+
+    const { signal } = stream;
+    await readEvents(signal, onEvent).catch(() => {});
+    if (signal.aborted) return;
+
+    keyName = null;
+    lookAndReconnectIn(RETRY_MS);
   }
 
   document.addEventListener('visibilitychange', connect);

@@ -2,7 +2,7 @@
 
 import { current } from './address.js';
 import { agentNames } from './agents.js';
-import { keepProof, listen, server } from './connection.js';
+import { keepKey, listen, server } from './connection.js';
 import { h } from './dom.js';
 import { icon } from './icons.js';
 import { onKey } from './keys.js';
@@ -91,7 +91,7 @@ function body() {
   return h('body', {}, top(name, waiting), h('main', { hidden: !health.at }, currentView(), agentNames()), dialog());
 }
 
-keepProof();
+keepKey();
 start(body);
 followAddress();
 listen(refresh);

@@ -33,7 +33,7 @@ const rendered = new Map();
 const wanted = new Set();
 let busy = false;
 
-/** A browser sends the dashboard's cookie to every port of its host, so that host gets no links.
+/** A server on the dashboard's host may act on any request from this machine, so that host gets no links.
  * @param {string} address */
 function safeAddress(address) {
   const url = URL.canParse(address) ? new URL(address) : undefined;
