@@ -44,7 +44,9 @@ typedef struct strata_redaction {
  * Puts a marker in the place of a value, in all that this copy stores. Records an order, which each
  * other copy carries out when it receives it. This cannot be undone.
  * STRATA_NOT_FOUND: this copy has neither the value nor an order for it. STRATA_CONFLICT: the value is
- * part of a name that Strata needs. STRATA_OUTCOME_UNKNOWN: the order is recorded; call again.
+ * part of a name that Strata needs, or the order is in force and this copy keeps a value in a file or
+ * a key; then `out` is filled, and `leftover` has named the places.
+ * STRATA_OUTCOME_UNKNOWN: the order is recorded; call again.
  */
 int strata_redact(strata *s, const strata_redaction *how, strata_redacted *out);
 

@@ -277,14 +277,14 @@ static bool has_value(struct st_sweep *w, const struct st_file_trait *content)
            st_redact_bytes(&w->set, t.file.p, t.file.n) > 0;
 }
 
-size_t st_sweep_kept_files(struct st_sweep *w, const strata_redaction *how)
+size_t st_sweep_kept_files(struct st_sweep *w, bool with_copies, const strata_redaction *how)
 {
     const struct st_erasures *x = &w->erasures;
     struct st_map named = {0};
     for (size_t i = 0; i < x->kept_files.count; i++) {
         struct st_str path = x->kept_files.list[i].text;
         const struct st_file_trait *trait = &x->traits[x->kept_files.list[i].scope];
-        bool is_copy = trait->is_of_erased || trait->void_until.ms > 0;
+        bool is_copy = with_copies && (trait->is_of_erased || trait->void_until.ms > 0);
         if (st_map_get(&named, 0, path) != 0 || !(is_copy || has_value(w, trait)))
             continue;
 

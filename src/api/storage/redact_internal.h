@@ -43,6 +43,7 @@ struct st_sweep {
     strata *s;
     bool write;             /* false: only count */
     bool has_ordered;       /* this call has given an order */
+    bool keeps_new_value;   /* the value of that order is in a key, or in a text of 0.1.0 */
     struct st_buf patterns; /* of all orders, the oldest first */
     struct st_redactions set;
     struct st_erasures erasures;
@@ -74,8 +75,9 @@ enum st_aside_owner st_erasures_owner_of(struct st_sweep *w, const char *aside);
 size_t st_sweep_lines(struct st_sweep *w, char *p, size_t n);
 /* Blanks each damaged record from its first operation on an erased file. */
 size_t st_sweep_torn_lines(struct st_sweep *w, char *p, size_t n);
-/* Counts the surveyed files that have erased content, or a value in binary content. Names them unless `how` is NULL. */
-size_t st_sweep_kept_files(struct st_sweep *w, const strata_redaction *how);
+/* Counts the surveyed files that have a value in binary content, or `with_copies`, erased content.
+ * Names them unless `how` is NULL. */
+size_t st_sweep_kept_files(struct st_sweep *w, bool with_copies, const strata_redaction *how);
 
 /* redact_orders.c: the order stays empty if earlier ones cover it. */
 int st_order_of_value(struct st_sweep *w, struct st_str value, struct st_buf *order);

@@ -371,7 +371,7 @@ static int tell_backups(struct st_sweep *w, const strata_redaction *how)
 int st_sweep_leftovers(struct st_sweep *w, const strata_redaction *how)
 {
     tell_local(w, how);
-    (void)st_sweep_kept_files(w, how);
+    (void)st_sweep_kept_files(w, true, how);
     int code = tell_copies(w, how);
     if (code != STRATA_OK)
         return code;

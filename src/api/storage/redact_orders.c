@@ -27,7 +27,7 @@ static void add_spellings(struct st_sweep *w, struct st_str line, bool nested, s
         struct st_str text = st_take_until(&rest, '\0');
         size_t start = order->n;
         (void)st_redact_bytes(&w->set, (char *)text.p, text.n);
-        if (!st_is_marker(&w->set, text))
+        if (text.n >= ST_REDACTED_SIZE_MIN && !st_is_marker(&w->set, text))
             st_pattern_write(w->set.workspace, text, order);
         if (order->n > start)
             st_redactions_add(&w->set, (struct st_str){order->p + start, order->n - start});

@@ -6,6 +6,8 @@
  */
 #include "api/storage/redact_secret.h"
 
+#include "api/files/versions/stored_text.h"
+#include "base/util/text_encoding.h"
 #include "base/util/text_scan.h"
 
 enum quoting { PLAIN, JSON, BACKSLASHES, SINGLE_QUOTES, PERCENT };
@@ -123,6 +125,23 @@ static void add_nested(struct st_str inner, struct st_buf *out)
     }
 }
 
+/* A search skips NULs (engine/store/log/redaction.c), so it finds ASCII in UTF-16 anyway. Other characters have
+ * other bytes there, and records store some of these as escapes. */
+static void add_utf16(struct st_str text, const char *encoding, struct st_buf *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf wide = st_buf_new(), stored = st_buf_new();
+    st_text_encode(text, &(struct st_text_form){.encoding = encoding, .open_end = true}, &wide);
+    for (struct st_str rest = st_buf_str(&wide); rest.n > 0;) {
+        struct st_str bytes = st_take_until(&rest, '\0');
+        st_buf_add_str(out, bytes);
+        st_bytes_escape(bytes, &stored);
+    }
+    st_buf_add_char(out, '\0');
+    st_buf_add_str(out, st_buf_str(&stored));
+    st_buf_add_char(out, '\0');
+    out->failed |= wide.failed || stored.failed;
+}
+
 void st_spellings_add(struct st_str text, bool nested, struct st_buf *out)
 {
     ST_AUTO(st_buf_release) struct st_buf spelled = st_buf_new();
@@ -136,5 +155,9 @@ void st_spellings_add(struct st_str text, bool nested, struct st_buf *out)
         bool is_plain_json = i == 1; /* as in the arguments of curl, also for a long value */
         if (nested || is_plain_json)
             add_nested(st_buf_str(&spelled), out);
+    }
+    if (st_bytes_plain_ascii(text) < text.n) {
+        add_utf16(text, "UTF-16LE", out);
+        add_utf16(text, "UTF-16BE", out);
     }
 }

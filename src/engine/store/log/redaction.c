@@ -207,13 +207,64 @@ static size_t redact_pattern(uint64_t workspace, const struct st_pattern *patter
     return count;
 }
 
-size_t st_redact_bytes(struct st_redactions *set, char *p, size_t n)
+static size_t redact_patterns(const struct st_redactions *set, char *p, size_t n)
 {
     size_t count = 0;
     for (size_t i = 0; i < set->count; i++)
         if (set->patterns[i].size <= n)
             count += redact_pattern(set->workspace, &set->patterns[i], p, n);
     return count;
+}
+
+/* A NUL as it is, in a stored text (api/files/versions/stored_text.h), and in JSON. */
+static const struct st_str nul_spellings[] = {{"\0", 1},
+                                              {"\xef\xb7\x90"
+                                               "00",
+                                               5},
+                                              {"\\u0000", 6}};
+#define NUL_SPELLING_COUNT (sizeof nul_spellings / sizeof *nul_spellings)
+
+static bool has_nul(const char *p, size_t n)
+{
+    for (size_t i = 0; i < NUL_SPELLING_COUNT; i++)
+        if (n > 0 && memmem(p, n, nul_spellings[i].p, nul_spellings[i].n) != NULL)
+            return true;
+    return false;
+}
+
+/* The first position from `at` on where no NUL is. */
+static size_t skip_nuls(const char *p, size_t n, size_t at)
+{
+    for (size_t i = 0; i < NUL_SPELLING_COUNT;) {
+        struct st_str nul = nul_spellings[i];
+        bool is_nul = n - at >= nul.n && p[at] == nul.p[0] && memcmp(p + at, nul.p, nul.n) == 0;
+        at += is_nul ? nul.n : 0;
+        i = is_nul ? 0 : i + 1;
+    }
+    return at;
+}
+
+/* ASCII in UTF-16 or UTF-32 is the same bytes with NULs between them. The NULs stay where they are, so the marker has
+ * that encoding too. */
+static size_t redact_between_nuls(struct st_redactions *set, char *p, size_t n)
+{
+    ST_AUTO(st_buf_release) struct st_buf narrow = {.alloc = st_alloc_libc()};
+    for (size_t at = skip_nuls(p, n, 0); at < n; at = skip_nuls(p, n, at + 1))
+        st_buf_add_char(&narrow, p[at]);
+    set->failed |= narrow.failed;
+
+    size_t count = narrow.failed ? 0 : redact_patterns(set, narrow.p, narrow.n);
+    for (size_t i = 0, at = 0; count > 0 && i < narrow.n; i++, at++) {
+        at = skip_nuls(p, n, at);
+        p[at] = narrow.p[i];
+    }
+    return count;
+}
+
+size_t st_redact_bytes(struct st_redactions *set, char *p, size_t n)
+{
+    size_t count = redact_patterns(set, p, n);
+    return set->count > 0 && has_nul(p, n) ? count + redact_between_nuls(set, p, n) : count;
 }
 
 void st_redactions_tell(const struct st_redactions *set, const char *kind, struct st_str name,

@@ -172,6 +172,9 @@ static int cmd_redact(struct cli *c)
                             .place = add_place,
                             .file = file};
     int code = strata_redact(c->s, &how, &result);
+    bool keeps_copy = code == STRATA_CONFLICT && json_array_size(c->list) > 0;
+    if (keeps_copy && !c->json)
+        (void)report(&x, &result, false);
     return code == STRATA_OK ? report(&x, &result, how.dry_run) : cli_fail(c, code);
 }
 
@@ -185,7 +188,7 @@ const struct cli_command cli_redact_commands[] = {
      "VALUE is `-` for standard input, @FILE, or the text itself, which your shell's history "
      "would keep. Each of its lines counts as a secret, except those that other files have too, "
      "such as the BEGIN and END lines of a key. Strata also finds a secret as JSON, shells and "
-     "URLs spell it. Without VALUE, the command finishes earlier redactions, and names what may "
+     "URLs spell it, and in UTF-16. It fails if a file or a key on this replica keeps the secret. Without VALUE, the command finishes earlier redactions, and names what may "
      "still have their values.\n\n"
      "--file erases all versions of a shared file or folder, text or binary. It deletes no working "
      "file: each machine keeps its own, which stays local from then on. This needs an operator at "

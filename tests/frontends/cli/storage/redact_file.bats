@@ -289,9 +289,39 @@ is_erased_on() { # is_erased_on CLONE...
     strata status
     rm notes/deleted.pdf
     scan new >notes/changed.pdf
-    same "$(leftovers file ZZ-made-up-7741 --yes)" "notes/changed.pdf notes/deleted.pdf"
+    try 3 redact ZZ-made-up-7741 --yes
+    has "$output" "file notes/changed.pdf"
+    has "$output" "file notes/deleted.pdf"
     erase notes/deleted.pdf
-    same "$(leftovers file)" notes/changed.pdf
+    try 3 redact --json
+    same "$(leftovers file --dry-run)" notes/changed.pdf
+    erase notes/changed.pdf
+    try 0 redact
+}
+
+@test "a value goes from notes in UTF-16 and UTF-32, and is found in other such files" {
+    local encoding nul
+    for encoding in UTF-16 UTF-16BE; do
+        printf 'wifi hunter2-xyz-quux\r\nbank pässwort-пароль\r\nend\r\n' | iconv -f UTF-8 -t $encoding >notes/$encoding.txt
+    done
+    echo wifi hunter2-xyz-quux end | iconv -t UTF-32 >notes/wide.txt
+    cp notes/UTF-16.txt notes/run.ps1
+    syncs a b
+    try 3 redact hunter2-xyz-quux --yes
+    has "$output" "file notes/run.ps1"
+    erase notes/run.ps1
+    try 0 redact pässwort-пароль --yes
+    syncs a b
+    on b
+    for encoding in UTF-16 UTF-16BE; do
+        run -0 iconv -f $encoding -t UTF-8 notes/$encoding.txt
+        has "$output" 'wifi [redacted-'
+        has "$output" $'\r\nend'
+        hasnt "$output" sswort
+    done
+    has "$(iconv -f UTF-32 notes/wide.txt)" 'wifi [redacted-'
+    nul=$(printf '\357\267\22000')
+    run ! grep -rqaF "h${nul}u${nul}n${nul}t" .git/strata ../a/.git/strata
 }
 
 @test "after a withdrawal, a copy stays local until its own machine tracks it" {
@@ -358,7 +388,7 @@ is_erased_on() { # is_erased_on CLONE...
     same "$(leftovers file ZZ-made-up-7741 --yes)" "(unknown)"
     syncs a b
     on b
-    same "$(leftovers file)" notes/ann/scan.pdf
+    same "$(leftovers file --dry-run)" notes/ann/scan.pdf
 }
 
 @test "git gc does not hold the next deletion" {

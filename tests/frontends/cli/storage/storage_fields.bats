@@ -29,10 +29,14 @@ setup() {
     try 0 redact --fact db password --dry-run --json
     json '.data | .dry_run and .records == 1 and .ledger == 0 and .files == 0 and (.order | length) == 8'
     try 4 redact hunter2-hunter2
-    try 0 redact - --yes --json <<<hunter2-hunter2
+    try 3 redact - --yes --json <<<hunter2-hunter2
+    try 0 redact --dry-run --json
     json '.data.leftovers[0] | .kind == "state" and .name != "" and .advice != ""'
-    try 0 redact --json
     json '.data.order == null'
+
+    # The key is no failure of a later redaction.
+    strata fact set db other second-secret
+    try 0 redact second-secret --yes
 }
 
 @test "a dry run of redact has the places" {
