@@ -135,6 +135,14 @@ static const struct file_wording {
          "more. Shorten the file, or ask Claude to do so; this item then ends.",
          false,
          {{"keep", "Leave it as it is", "track", NULL}}},
+    [ST_PROBLEM_FOREIGN] =
+        {"foreign",
+         "may have the memory of another project, so it is not shared",
+         "The folder stays as it is, and notes are neither sent nor received. Before you share it, "
+         "remove the other project's notes. If two projects use the folder, rename one of them.",
+         false,
+         {{"untrack", "Keep it local", "untrack", NULL},
+          {"share", "Share it from the next session on", "track", NULL}}},
 };
 
 /* ST_PROBLEM_SECRET has two more causes, with the same answers. */

@@ -44,6 +44,12 @@ bool st_clone_note_write(const char *root, const struct st_clone_note *note);
 bool st_memory_folder_request(const char *root, const char *slug, const char *name,
                               const char *earlier_name);
 
+/* Notes why the folder may have memory of another project. It then gets no link, until `track` ends the doubt.
+ * An earlier reason stays. False: see errno. */
+bool st_memory_doubt_note(const char *root, const char *slug, const char *reason);
+/* "": there is no doubt. NULL: memory has run out. */
+const char *st_memory_doubt_read(struct st_arena *texts, const char *root, const char *slug);
+
 /* The rules of project_rules.h. They are in no record, and outlast the state directory. */
 #define ST_PROJECT_RULES "info/strata-project-rules" /* in Git's directory */
 #define ST_BACKUP_PROJECT_RULES                                                                    \

@@ -105,7 +105,7 @@ static const struct st_local_row in_views[] = {
 static const struct st_local_row in_git[] = {
     {"info/strata-exceptions info/strata-ignore-rules info/strata-project-rules", ST_EXPORT, ST_NO_TEXT,
      "The [rules that keep files local](shared-files.md#exceptions)."},
-    {"info/strata-projects/", ST_OMIT, ST_NO_TEXT, "The names of Claude Code's projects, so that rules can follow them."},
+    {"info/strata-projects/", ST_OMIT, ST_NO_TEXT, "The names of Claude Code's projects, so that rules can follow them; which memory may be another project's."},
     {"strata-links strata-attributes", ST_OMIT, ST_NO_TEXT,
      "The [links that Strata follows](../internals/followed-links.md), and a [guard against commits](share.md#commits-in-the-home)."},
     {"strata-hooks* strata-guard strata-told strata-wrote strata-restored strata-reset strata-first-write strata-written-index", ST_OMIT, ST_NO_TEXT,

@@ -26,7 +26,7 @@ const struct st_home_row st_home_rows[ST_HOME_KINDS] = {
                  "projects/-*+.claude.json projects+shell-snapshots projects+history.jsonl+settings.json",
         .proofs = "projects/-*/*.jsonl+.claude.json projects/-*/*.jsonl+shell-snapshots",
         .shared = "CLAUDE.md skills commands agents rules output-styles projects/*/memory",
-        .downloads = ACCOUNT_SKILLS,
+        .downloads = ACCOUNT_SKILLS " projects/*/memory/team linked/memory/*/team",
         .sessions = "projects sessions history.jsonl", .schedules = "scheduled* tasks",
         .configuration = "settings* hooks plugins", .cleanups = "projects/-*/memory"},
     [ST_HOME_CODEX] = {
@@ -85,8 +85,10 @@ enum st_home_part st_home_part_of(enum st_client_home home, struct st_str path)
 
 enum st_home_part st_linked_home_part_of(struct st_str path)
 {
-    if (st_patterns_cover("linked/memory", path, true))
-        return ST_HOME_PART_SHARED;
+    if (st_patterns_cover("linked/memory", path, true)) {
+        bool is_download = st_home_part_of(ST_HOME_CLAUDE_CODE, path) == ST_HOME_PART_DOWNLOADS;
+        return is_download ? ST_HOME_PART_DOWNLOADS : ST_HOME_PART_SHARED;
+    }
     for (enum st_client_home home = ST_HOME_FIRST; home < ST_HOME_KINDS; home++)
         if (st_home_rows[home].link != NULL && st_take_text(&path, st_home_rows[home].link))
             return st_home_part_of(home, path);

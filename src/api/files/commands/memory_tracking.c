@@ -46,6 +46,11 @@ static int end_project_exception(strata *s, const char *given, const char *path,
         code = st_exception_end(s, path, is_ended);
         if (code == STRATA_OK && note.name[0] != '\0')
             code = st_exception_end(s, linked.text, is_ended);
+
+        /* The end of an exception does not say whose memory this is. */
+        if (code == STRATA_OK && !*is_ended && rest.n == 0)
+            *is_ended =
+                st_file_remove(st_memory_state_file(s->files->root, ST_MEMORY_DOUBTS, slug).text);
     }
     if (code != STRATA_OK || *is_ended)
         return code;

@@ -2,12 +2,14 @@
 #include "api/files/clients/long_indexes.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/list/followed_links.h"
+#include "api/files/list/memory_state.h"
 #include "api/files/rules/ignore_rules.h"
 #include "api/files/rules/news.h"
 #include "api/files/rules/scan.h"
 #include "api/files/rules/unreceived.h"
 #include "api/files/saves/arrivals.h"
 #include "api/files/versions/tracked.h"
+#include "base/git/git_layout.h"
 
 #include <stdio.h>
 
@@ -46,6 +48,37 @@ static int visit_guess(strata *s, const struct st_file_entry *e,
     return visit(arg, &file);
 }
 
+struct doubt_walk {
+    strata *s;
+    int (*visit)(void *arg, const struct st_problem_file *file);
+    void *arg;
+    int code;
+};
+
+/* Memory that would stay anyway needs no decision. */
+static int visit_doubt(void *arg, const char *slug)
+{
+    struct doubt_walk *walk = arg;
+    const char *root = walk->s->files->root;
+    ST_AUTO(st_arena_reset) struct st_arena texts = {0};
+    struct st_clone_note note;
+    const char *reason = st_memory_doubt_read(&texts, root, slug);
+    if (reason == NULL || !st_clone_note_read(&texts, root, slug, &note) || note.name[0] == '\0')
+        return 0;
+
+    struct st_pathname link = st_path_in(ST_LINKED "memory", "%s", note.name);
+    if (st_memory_folder_is_excepted(root, slug, note.name) ||
+        st_path_is_of_local_project(walk->s, link.text))
+        return 0;
+
+    struct st_pathname folder = st_path_in("projects", "%s/memory/", slug);
+    int64_t since_ns = st_file_mtime_ns(st_memory_state_file(root, ST_MEMORY_DOUBTS, slug).text);
+    walk->code = walk->visit(walk->arg, &(struct st_problem_file){
+                                            ST_PROBLEM_FOREIGN, root, folder.text, .reason = reason,
+                                            .since_ms = (uint64_t)since_ns / ST_NS_PER_MS});
+    return walk->code != STRATA_OK;
+}
+
 int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_problem_file *file),
                          void *arg)
 {
@@ -63,7 +96,12 @@ int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_prob
         if (code == STRATA_OK)
             code = visit_if_too_long(s, e, visit, arg);
     }
-    return code;
+
+    struct doubt_walk doubts = {s, visit, arg, code};
+    if (code == STRATA_OK && st_files_have_links(s))
+        (void)st_env_posix()->list(NULL, st_git_own_file(s->files->root, ST_MEMORY_DOUBTS).text,
+                                   visit_doubt, &doubts);
+    return doubts.code;
 }
 
 static void remark_on_file(const struct st_file_entry *e, st_track_remark_visit *visit, void *arg)

@@ -95,6 +95,19 @@ bool st_clone_note_write(const char *root, const struct st_clone_note *note)
            store(st_memory_state_file(root, ST_MEMORY_CLONES, note->slug).text, &text, true);
 }
 
+bool st_memory_doubt_note(const char *root, const char *slug, const char *reason)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    struct st_pathname mark = st_memory_state_file(root, ST_MEMORY_DOUBTS, slug);
+    st_buf_add_text(&text, reason);
+    return st_exists(mark.text) || store(mark.text, &text, true);
+}
+
+const char *st_memory_doubt_read(struct st_arena *texts, const char *root, const char *slug)
+{
+    return load(texts, root, ST_MEMORY_DOUBTS, slug);
+}
+
 bool st_mirrored_path_of(strata *s, const char *real, struct st_pathname *out)
 {
     struct st_str rest = st_str_of(real);

@@ -17,6 +17,7 @@
 #define ST_MEMORY_CLONES   "info/strata-projects"   /* see struct st_clone_note */
 #define ST_MEMORY_FORMER                                                                           \
     ST_MEMORY_CLONES "/former" /* a base for each name that a folder has left */
+#define ST_MEMORY_DOUBTS ST_MEMORY_CLONES "/doubts" /* see st_memory_doubt_note() */
 
 struct st_pathname st_memory_state_file(const char *root, const char *kind, const char *key);
 

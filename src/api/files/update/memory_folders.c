@@ -379,7 +379,8 @@ static int is_request(void *arg, const char *slug)
 static bool may_link(strata *s, const char *slug, const char *name)
 {
     const char *root = s->files->root;
-    if (name[0] == '\0' || st_path_is_of_local_project(s, link_of(name).text))
+    bool is_in_doubt = st_exists(st_memory_state_file(root, ST_MEMORY_DOUBTS, slug).text);
+    if (name[0] == '\0' || is_in_doubt || st_path_is_of_local_project(s, link_of(name).text))
         return false;
 
     /* Two profiles may have one projects/, through a link of the user's. */

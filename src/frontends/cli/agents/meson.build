@@ -19,6 +19,7 @@ program_sources += files(
   'hook_turn.c',
   'hook_waiting.c',
   'project_clone.c',
+  'project_doubts.c',
   'project_places.c',
   'projects.c',
   'projects_hook.c',

@@ -34,7 +34,8 @@ bool clone_locate(struct cli *c, const char *root, const char *dir, struct clone
     if (st_str_of(dir).n == 0 || !st_real_path(dir, top))
         return false;
 
-    *out = (struct clone){.root = root, .top = cli_format(c, "%s", top), .earlier_name = ""};
+    *out = (struct clone){
+        .root = root, .top = cli_format(c, "%s", top), .earlier_name = "", .doubt = ""};
     while (top[0] != '\0' && !st_git_own_dir(top, own))
         (void)st_path_cut_name(top);
     if (top[0] != '\0' && st_git_common_dir(own, common)) {
@@ -110,17 +111,12 @@ const char *clone_ask_git(struct cli *c, const struct clone *clone, const char *
     return chosen[0] != '\0' ? chosen : cli_format(c, "%s", st_project_name_of_address(found).text);
 }
 
-/* Why the folder cannot be shared under any name; NULL. `owner` is the first project with this slug. */
-static const char *find_obstacle(struct cli *c, const struct clone *clone, const char *owner)
+/* Why the folder cannot be shared under any name; NULL. */
+static const char *find_obstacle(struct cli *c, const struct clone *clone)
 {
     const struct project *p = &clone->project;
     if (strlen(clone->slug) > ST_PROJECT_SLUG_MAX)
         return "its path has more than 200 characters; move it to a shorter one";
-    struct clone other;
-    if (clone_locate(c, clone->root, owner, &other) && strcmp(other.slug, clone->slug) == 0 &&
-        !st_is_same_file(other.project.path, p->path))
-        return cli_format(c, "Claude Code mixes its memory with that of %s; rename one of them",
-                          owner);
     if (st_is_link(p->memory))
         return "its memory is a symbolic link; replace that with a real folder";
     if (st_exists(st_path_in(p->memory, ".git").text))
@@ -146,13 +142,14 @@ static bool is_excepted(const struct clone *clone)
     return st_memory_folder_is_excepted(clone->root, clone->slug, clone->name);
 }
 
-void clone_identify(struct cli *c, struct clone *clone, const char *rival)
+void clone_identify(struct cli *c, struct clone *clone)
 {
     struct project *p = &clone->project;
     struct st_clone_note note = clone_read_note(c, clone->root, clone->slug);
     clone->notes[OF_FOLDER] = note;
     clone->notes[OF_CLONE] = clone_read_note(c, clone->root, clone->id);
-    p->why_local = find_obstacle(c, clone, st_exists(note.path) ? note.path : rival);
+    clone->doubt = clone_find_owner(c, clone);
+    p->why_local = clone->doubt[0] != '\0' ? clone->doubt : find_obstacle(c, clone);
     if (p->why_local != NULL)
         return;
 
@@ -165,6 +162,9 @@ void clone_identify(struct cli *c, struct clone *clone, const char *rival)
         name = clone_ask_git(c, clone, &address);
 
     clone->name = name;
+    if (name != NULL)
+        clone->doubt = clone_find_doubt(c, clone);
+
     if (name == NULL)
         p->why_local = "Git cannot read its configuration; `git status` there says why";
     else if (clone->git_dir == NULL)
@@ -173,11 +173,14 @@ void clone_identify(struct cli *c, struct clone *clone, const char *rival)
         p->why_local = "no remote `origin`; name it with `git config strata.project NAME`";
     else if (is_excepted(clone))
         p->why_local = "an exception keeps it here; `strata track` lists them";
+    else if (clone->doubt[0] != '\0')
+        p->why_local = clone->doubt;
     else
         p->name = name;
 
     /* An exception leaves an existing link as it is. */
-    if (p->name == NULL && st_str_of(name).n > 0 && strcmp(name, note.name) == 0)
+    bool keeps_name = st_str_of(name).n > 0 && strcmp(name, note.name) == 0;
+    if (p->name == NULL && keeps_name && clone->doubt[0] == '\0')
         clone->name = NULL;
 }
 
@@ -214,13 +217,25 @@ static bool inherit_exceptions(struct cli *c, const struct clone *clone)
     return is_stored;
 }
 
+static bool note_doubt(const struct clone *clone)
+{
+    return clone->doubt[0] == '\0' || st_memory_doubt_note(clone->root, clone->slug, clone->doubt);
+}
+
+/* The folder stays with its project, but the link leaves it before this other one writes there. */
+static bool request_unlinking(const struct clone *clone)
+{
+    return note_doubt(clone) &&
+           st_memory_folder_request(clone->root, clone->slug, "", clone->notes[OF_FOLDER].name);
+}
+
 static bool write_notes(const struct clone *clone)
 {
     /* A linked worktree may soon be gone, but a bare repository has no other. */
     const char *path = clone->project.path;
     const char *dir = st_exists(st_path_in(path, ".git").text) ? path : clone->top;
     struct st_clone_note note = {clone->id, clone->config_time, clone->name, clone->slug, dir};
-    return st_clone_note_write(clone->root, &note);
+    return note_doubt(clone) && st_clone_note_write(clone->root, &note);
 }
 
 /* The notes say that the rest is done, so they come last. */
@@ -234,6 +249,9 @@ static bool store_request(struct cli *c, const struct clone *clone)
 
 bool clone_request_link(struct cli *c, const struct clone *clone)
 {
+    if (clone->name == NULL)
+        return clone->doubt[0] == '\0' || request_unlinking(clone);
+
     bool has_grown;
     return extend_stored_rules(c, clone, &has_grown) && store_request(c, clone);
 }
@@ -244,7 +262,7 @@ int projects_note(struct cli *c, const char *root, const char *dir)
     if (!clone_locate(c, root, dir, &clone) || clone_read_note(c, root, clone.slug).id[0] != '\0')
         return 0;
 
-    clone_identify(c, &clone, "");
+    clone_identify(c, &clone);
     bool is_done = clone.name == NULL || (inherit_exceptions(c, &clone) && write_notes(&clone));
     return is_done ? 0 : cli_cannot_write(c, st_git_own_file(root, "info").text);
 }
@@ -274,7 +292,10 @@ void projects_link_session(struct cli *c, const char *dir)
     if (!clone_locate(c, root, dir, &clone))
         return;
 
-    clone_identify(c, &clone, "");
+    clone_identify(c, &clone);
+    if (clone.name == NULL && clone.doubt[0] != '\0' && request_unlinking(&clone))
+        call_briefly(root, st_memory_folders_link);
+
     const char *name = clone.project.name;
     bool is_current =
         clone.is_noted && (name == NULL || st_memory_folder_is_linked(root, clone.slug, name));

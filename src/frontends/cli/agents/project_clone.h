@@ -21,20 +21,32 @@ struct clone {
     struct st_clone_note notes[NOTE_COUNT];
     const char *name; /* also if an exception keeps it local; "": none; NULL: change nothing */
     const char *earlier_name; /* of this clone; "": none */
-    bool is_noted;            /* and its configuration has not changed since */
+    const char *doubt; /* why the folder may have memory of another project; "": it has none */
+    bool is_noted;     /* and its configuration has not changed since */
 };
 
 /* Finds the project around `dir`, without starting Git. False: `dir` is NULL, empty or missing. */
 bool clone_locate(struct cli *c, const char *root, const char *dir, struct clone *out);
 /* Returns its name; "": it has none; NULL: Git has failed. Sets *address if it has a remote. */
 const char *clone_ask_git(struct cli *c, const struct clone *clone, const char **address);
-/* Sets either the name or the reason. `rival` is an earlier project of the survey with this slug, or "". */
-void clone_identify(struct cli *c, struct clone *clone, const char *rival);
-/* For an identified clone whose `name` is not NULL. False: see errno. */
+/* Sets either the name or the reason. */
+void clone_identify(struct cli *c, struct clone *clone);
+/* For an identified clone. False: see errno. */
 bool clone_request_link(struct cli *c, const struct clone *clone);
 
 struct st_clone_note clone_read_note(struct cli *c, const char *root, const char *key);
 /* A new value from one of Claude Code's JSON files. NULL: it is missing or invalid. */
 json_t *clone_load_settings(const char *path);
+
+/* --- project_doubts.c ------------------------------------------------------------------------- */
+
+/* The path of the file in which Claude Code lists its projects. */
+const char *clone_project_list(struct cli *c, const char *root);
+/* The directory in which the session of a transcript has begun. NULL: the file does not tell. */
+const char *clone_session_dir(struct cli *c, const char *transcript);
+/* If the folder has the note of another project that still exists, the reason for a doubt; else "". */
+const char *clone_find_owner(struct cli *c, const struct clone *clone);
+/* Why else the folder may have memory of another project; "". For a clone with its notes and its name. */
+const char *clone_find_doubt(struct cli *c, const struct clone *clone);
 
 #endif

@@ -5,11 +5,6 @@
 #include "base/util/text_scan.h"
 #include "frontends/cli/agents/project_clone.h"
 
-#include <stdlib.h>
-
-/* A transcript names its directory in the line of the first prompt. Bytes. */
-#define TRANSCRIPT_START_SIZE (1024 * 1024)
-
 struct project_survey {
     struct cli *c;
     const char *root;
@@ -27,8 +22,7 @@ static void show(struct project_survey *y, const char *slug, struct project p)
                                      st_memory_folder_is_mirror(y->root, slug, p.name));
     if (p.path == NULL && !p.is_linked) {
         p.name = NULL;
-        p.why_local = "its project was not found; start Claude Code there once, or except this "
-                      "folder, so that no later project at that path shares it";
+        p.why_local = "its project was not found; start Claude Code there once";
     }
     if (y->visit != NULL && (p.path != NULL || p.has_memory))
         y->visit(y->arg, &p);
@@ -41,31 +35,23 @@ static void survey_directory(struct project_survey *y, const char *dir)
         json_object_get(y->paths, clone.project.path) != NULL)
         return;
 
-    const char *rival = json_string_value(json_object_get(y->paths, clone.slug));
-    clone_identify(y->c, &clone, rival != NULL ? rival : "");
-    (void)json_object_set_new(y->paths, clone.slug, json_string_nocheck(clone.project.path));
+    clone_identify(y->c, &clone);
+    (void)json_object_set_new(y->paths, clone.slug, json_true());
     (void)json_object_set_new_nocheck(y->paths, clone.project.path, json_true());
+    const char *noted_doubt = st_memory_doubt_read(&y->c->texts, y->root, clone.slug);
+    clone.project.has_new_doubt = clone.doubt[0] != '\0' && st_str_of(noted_doubt).n == 0;
     show(y, clone.slug, clone.project);
-    if (y->visit == NULL && y->status == 0 && clone.name != NULL &&
-        !clone_request_link(y->c, &clone))
+    if (y->visit == NULL && y->status == 0 && !clone_request_link(y->c, &clone))
         y->status = cli_cannot_write(y->c, strata_state_dir(y->c->s));
 }
 
 static int survey_transcript(void *arg, const char *name)
 {
     struct project_survey *y = arg;
-    struct st_pathname file = st_path_in(y->root, "projects/%s/%s", y->slug, name);
-    bool is_transcript = strstr(name, ".jsonl") != NULL && st_is_file(file.text);
-    char *text = is_transcript ? st_file_read(file.text, TRANSCRIPT_START_SIZE, NULL) : NULL;
-    bool has_dir = false;
-    for (struct st_str rest = st_str_of(text), line; !has_dir && st_line_next(&rest, &line);) {
-        json_auto_t *event = json_loadb(line.p, line.n, 0, NULL);
-        const char *dir = json_string_value(json_object_get(event, "cwd"));
-        has_dir = dir != NULL;
-        survey_directory(y, dir);
-    }
-    free(text);
-    return has_dir;
+    const char *dir =
+        clone_session_dir(y->c, st_path_in(y->root, "projects/%s/%s", y->slug, name).text);
+    survey_directory(y, dir);
+    return dir != NULL;
 }
 
 /* Claude Code does not list the projects of headless sessions. But the hook's notes and the transcripts have them. */
@@ -92,8 +78,7 @@ static int show_if_lost(void *arg, const char *slug)
 
 static int survey_all(struct project_survey y)
 {
-    bool is_moved = st_str_of(getenv("CLAUDE_CONFIG_DIR")).n > 0;
-    const char *file = cli_format(y.c, "%s/.claude.json", is_moved ? y.root : getenv("HOME"));
+    const char *file = clone_project_list(y.c, y.root);
     json_auto_t *settings = clone_load_settings(file), *paths = json_object();
     if (settings == NULL && st_exists(file) && y.visit != NULL)
         cli_warn(y.c, "%s is not readable JSON, so each project is found only at its next session",

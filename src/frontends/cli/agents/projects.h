@@ -15,6 +15,7 @@ struct project {
     const char *why_local; /* if it has no name: the reason, and what to do */
     bool has_memory;       /* that folder has files */
     bool is_linked;        /* under this name already */
+    bool has_new_doubt; /* its memory may be another project's, and no pending item says so yet */
 };
 
 /* Visits each project once, and then each folder of memory without a project. Several clones may have one

@@ -62,6 +62,7 @@ struct share {
     json_t *projects; /* as in --json */
     json_t *warnings; /* texts that belong between the preview and the question */
     size_t projects_to_link;
+    bool has_new_doubts; /* see struct project */
     struct st_buf rules; /* see project_rules.h: the stored ones, and then those of this run */
     size_t stored_rules_size;
 };

@@ -10,6 +10,7 @@
 static void note_project(void *arg, const struct project *p)
 {
     struct share *sh = arg;
+    sh->has_new_doubts |= p->has_new_doubt;
     (void)cli_append(sh->projects, json_pack("{s:s*,s:o*,s:o,s:o*,s:b,s:b}", "name", p->name,
                                              "path", p->path != NULL ? cli_string(p->path) : NULL,
                                              "memory", cli_string(p->memory), "reason",
@@ -19,6 +20,7 @@ static void note_project(void *arg, const struct project *p)
 
 void share_projects_find(struct share *sh)
 {
+    sh->has_new_doubts = false;
     projects_survey(sh->c, sh->root, note_project, sh);
 }
 
@@ -296,11 +298,13 @@ void share_projects_put(const struct share *sh)
 
 bool share_has_projects(struct share *sh)
 {
-    return sh->projects_to_link == 0;
+    return sh->projects_to_link == 0 && !sh->has_new_doubts;
 }
 
 const char *share_describe_projects(struct share *sh)
 {
+    if (sh->projects_to_link == 0)
+        return "keep memory local that may be another project's";
     return cli_format(sh->c, "share the memory of %s",
                       say_count(sh->projects_to_link, "project", "projects").text);
 }

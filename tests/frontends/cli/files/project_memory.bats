@@ -34,6 +34,12 @@ share_shop() {
     share_clients b
 }
 
+answer_item() { # answer_item MACHINE ANSWER: runs the command of the only pending item
+    local words
+    words=$(in_claude "$1" pending --json | jq -r --arg name "$2" '.data.cases[0].answers[] | select(.name == $name).command')
+    eval "at $1 person 0 -C $1/.claude ${words#strata }"
+}
+
 nothing_is_pending() {
     same "$(for machine in a b; do in_claude "$machine" pending --json; done | jq -c .data.cases | paste -s -d' ')" '[] []'
 }
@@ -237,6 +243,73 @@ rename_shop() { # rename_shop MACHINE
     sync_homes a
     hub_has zebra
     run ! hub_has okapi
+}
+
+@test "a session of another project with the same folder stops its sharing, until the operator decides" {
+    known_project a my-app "$URL/app.git"
+    remember a my-app MEMORY.md '- zebra'
+    share_clients a
+    open_clone a my_app pay
+    remember a my_app pay.md okapi
+    session a my-app
+    sync_homes a
+    hub_has zebra
+    run ! hub_has okapi
+    knows a my-app 'MEMORY.md:- zebra|pay.md:okapi'
+    has "$(items_of a)" 'may have the memory of another project'
+
+    rm -rf a/my_app "$(memory_of a my-app)/pay.md"
+    remember a my-app MEMORY.md '- tapir'
+    answer_item a share
+    session a my-app
+    sync_homes a
+    hub_has tapir
+    same "$(items_of a)" ''
+}
+
+@test "the memory of a project without a name stays when another project takes its path" {
+    share_shop
+    clone_project a scratch
+    session a scratch
+    remember a scratch MEMORY.md '- okapi'
+    rm -rf a/scratch
+    open_clone a scratch tool
+    sync_homes a
+    run ! hub_has okapi
+    has "$(items_of a)" 'may have the memory of another project'
+
+    answer_item a untrack
+    session a scratch
+    sync_homes a
+    run ! hub_has okapi
+    same "$(items_of a)" ''
+}
+
+@test "memory from before the setup stays if another project may have written it" {
+    local project
+    for project in my-app my_app gone-too reused; do
+        known_project a "$project" "$URL/$project"
+        remember a "$project" MEMORY.md '- okapi'
+    done
+    put "$(memory_of a gone-too)/../1.jsonl" "{\"cwd\": \"$TOP/a/gone_too\"}"
+    put "$(memory_of a reused)/../1.jsonl" "{\"cwd\": \"$TOP/a/reused\"}"
+    touch -d yesterday "$(memory_of a reused)/../1.jsonl"
+    share_clients a
+    run ! hub_has okapi
+    same "$(items_of a | grep -c 'memory of another project')" 3
+}
+
+@test "team memory stays local, also in a second clone" {
+    share_shop
+    open_clone b shop
+    open_clone a second shop
+    put "$(memory_of a shop)/team/customers.md" okapi
+    put "$(memory_of a second)/team/more.md" okapi
+    remember a shop team.md zebra
+    sync_homes a a b
+    hub_has zebra
+    run ! hub_has okapi
+    nothing_is_pending
 }
 
 @test "two clones on one machine have the same memory, and keep it after a purge of one" {
