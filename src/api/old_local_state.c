@@ -9,7 +9,10 @@
 
 #include "api/commits/worktree_state.h"
 #include "api/files/disk/writer_marks.h"
+#include "api/handle/handle.h"
+#include "api/internal/home_repository.h"
 #include "base/git/git.h"
+#include "base/os/file_mode.h"
 #include "base/os/file_replace.h"
 #include "base/os/this_process.h"
 #include "base/util/text_scan.h"
@@ -276,8 +279,21 @@ static bool convert_worktree_part(struct migration *m, const char *path)
 
 /* --- all of it -------------------------------------------------------------------------------- */
 
+/* Up to 0.11.0, the umask decided who could read these files. */
+static bool close_to_others(struct migration *m, const char *path)
+{
+    (void)m;
+    st_group_restrict(st_path_in(path, ".").text, (struct st_group){0});
+    return true;
+}
+
 static bool migrate_state(struct migration *m)
 {
+    bool must_close =
+        !st_file_is_owner_only(st_path_in(m->root, ".").text) && st_find_group(m->root).bits == 0;
+    if (must_close)
+        (void)close_to_others(m, m->root);
+
     bool is_done = for_each(m, m->root, "sync", remove_spare_logins);
     is_done &= for_each(m, m->root, "last-run", convert_last_run);
     is_done &= for_each(m, m->root, "views/seen-*", convert_marks);
@@ -291,6 +307,10 @@ static bool migrate_state(struct migration *m)
     if (!is_in_git)
         return is_done;
 
+    if (must_close) {
+        (void)for_each(m, common, "worktrees/*/strata-views", close_to_others);
+        st_repository_restrict_if_ours(st_path_in(common, "..").text);
+    }
     is_done &= for_each(m, common, "worktrees/*/strata-views/seen-*", convert_marks);
     is_done &= for_each(m, common, "strata-landing/*/tree", remove_scratch_worktree);
     return list_removed_hooks(m, common) && is_done;
@@ -298,6 +318,7 @@ static bool migrate_state(struct migration *m)
 
 static bool migrate_user(struct migration *m)
 {
+    st_file_make_owner_only(m->root);
     bool is_done = for_each(m, m->root, "landing/*/*.target_via", rename_target);
     return for_each(m, m->root, "trees/*/*.*", convert_worktree_part) && is_done;
 }

@@ -45,6 +45,7 @@ static bool is_in_no_file(strata *s, struct st_str entity, struct st_str attribu
         return false;
     if (st_str_equal(attribute, ST_STR(ST_DOCUMENT_PRESENCE)) ||
         st_str_equal(attribute, ST_STR(ST_DOCUMENT_MODE)) ||
+        st_str_equal(attribute, ST_STR(ST_DOCUMENT_READERS)) ||
         st_text_starts(attribute, ST_DOCUMENT_SAVED) || is_version_of_conflict(attribute))
         return true;
 

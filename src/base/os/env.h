@@ -20,9 +20,10 @@
 
 enum {
     ST_OPEN_READ = 0,
-    ST_OPEN_WRITE = 1,     /* read and write */
-    ST_OPEN_CREATE = 2,    /* create when missing (with WRITE) */
-    ST_OPEN_EXCLUSIVE = 4, /* with CREATE: fail with -EEXIST when present */
+    ST_OPEN_WRITE = 1,      /* read and write */
+    ST_OPEN_CREATE = 2,     /* create when missing (with WRITE) */
+    ST_OPEN_EXCLUSIVE = 4,  /* with CREATE: fail with -EEXIST when present */
+    ST_OPEN_OWNER_ONLY = 8, /* with CREATE: the mode is 0600 */
 };
 
 /* From map(): the file system may copy on write, so that a store may need room on the disk. */

@@ -33,7 +33,8 @@ static int posix_open(void *ctx, const char *path, int flags)
         f |= O_CREAT;
     if ((flags & ST_OPEN_EXCLUSIVE) != 0)
         f |= O_EXCL;
-    return result(ST_RETRY(open(path, f, 0666)));
+    mode_t mode = (flags & ST_OPEN_OWNER_ONLY) != 0 ? 0600 : 0666;
+    return result(ST_RETRY(open(path, f, mode)));
 }
 
 static int posix_close_file(void *ctx, int fd)

@@ -25,3 +25,16 @@ void st_file_set_executable_bit(const char *path, bool is_executable)
     }
     close(fd);
 }
+
+bool st_file_is_owner_only(const char *path)
+{
+    struct stat st;
+    return lstat(path, &st) == 0 && (st.st_mode & (S_IRGRP | S_IROTH)) == 0;
+}
+
+void st_file_make_owner_only(const char *path)
+{
+    struct stat st;
+    if (lstat(path, &st) == 0 && (st.st_mode & 077) != 0)
+        (void)fchmodat(AT_FDCWD, path, st.st_mode & 0700, AT_SYMLINK_NOFOLLOW);
+}

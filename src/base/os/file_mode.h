@@ -1,4 +1,4 @@
-/* file_mode.h - the executable bit of a user's file. Neither function follows a symbolic link at the end. */
+/* file_mode.h - the executable bit of a user's file, and who may read it. No function follows a symbolic link at the end. */
 #ifndef ST_FILE_MODE_H
 #define ST_FILE_MODE_H
 
@@ -8,5 +8,10 @@
 bool st_file_has_executable_bit(const char *path);
 /* Lets those execute a regular file who may read it, or nobody. Some file systems ignore this. */
 void st_file_set_executable_bit(const char *path, bool is_executable);
+
+/* Whether the file or directory exists, and only its owner may read it. */
+bool st_file_is_owner_only(const char *path);
+/* Removes the permissions of group and others. Some file systems ignore this. */
+void st_file_make_owner_only(const char *path);
 
 #endif

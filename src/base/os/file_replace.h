@@ -78,9 +78,9 @@ struct st_replace {
 };
 
 /* Writes and flushes the text beside `path`, with the mode and, if it may, the owner of the file
- * that is there. */
+ * that is there. With `is_owner_only`, group and others get no permission. */
 enum st_code st_replace_prepare(const struct st_env *env, const char *path, struct st_str text,
-                                struct st_replace *out, struct st_fault *fault);
+                                bool is_owner_only, struct st_replace *out, struct st_fault *fault);
 /* Exchanges. Then `beside` has what was displaced (nothing when existed is false). */
 enum st_code st_replace_exchange(const struct st_env *env, const char *path, struct st_replace *r,
                                  struct st_fault *fault);

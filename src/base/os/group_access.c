@@ -42,12 +42,24 @@ static bool is_open(int at, const char *name, const struct stat *st, struct st_g
            fchmodat(at, name, (st->st_mode & 0777) | bits, AT_SYMLINK_NOFOLLOW) == 0;
 }
 
+/* Removes the permissions of group and others. A file with a second name may be the user's. */
+static void close_to_others(int at, const char *name, const struct stat *st)
+{
+    if ((st->st_mode & 077) != 0 && (S_ISDIR(st->st_mode) || st->st_nlink == 1))
+        (void)fchmodat(at, name, st->st_mode & 0700, AT_SYMLINK_NOFOLLOW);
+}
+
+/* Without a group, it closes all to other users, and the count has no meaning. */
 static size_t closed_at(int at, const char *name, struct st_group group, bool fix, bool below)
 {
     struct stat st;
     if (fstatat(at, name, &st, AT_SYMLINK_NOFOLLOW) < 0 || S_ISLNK(st.st_mode))
         return 0;
-    size_t count = !is_open(at, name, &st, group, fix);
+    bool is_shared = group.bits != 0;
+    if (!is_shared)
+        close_to_others(at, name, &st);
+
+    size_t count = is_shared && !is_open(at, name, &st, group, fix);
     if (!S_ISDIR(st.st_mode))
         return count;
     int fd = openat(at, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
@@ -58,7 +70,7 @@ static size_t closed_at(int at, const char *name, struct st_group group, bool fi
         close(fd);
         return 1;
     }
-    if (!st_os_passes_on(fd, group.bits | (st.st_mode & 005), fix))
+    if (!st_os_passes_on(fd, is_shared ? group.bits | (st.st_mode & 005) : 0, fix))
         count = 1;
     for (const struct dirent *e; below && (e = readdir(dir)) != NULL;)
         if (strcmp(e->d_name, ".") != 0 && strcmp(e->d_name, "..") != 0)
@@ -76,6 +88,12 @@ void st_group_begin(const char *path, struct st_group group)
 {
     if (group.bits != 0)
         (void)closed_at(AT_FDCWD, path, group, true, false);
+}
+
+void st_group_restrict(const char *path, struct st_group group)
+{
+    if (group.bits == 0)
+        (void)closed_at(AT_FDCWD, path, group, true, true);
 }
 
 void st_group_follow(const char *path)

@@ -6,6 +6,9 @@
  * creates it. So the code that creates files knows nothing of groups, and a killed process leaves
  * no file that locks out the others.
  *
+ * A state without a group is its owner's alone. Its directory has the mode 0700, which protects all
+ * below it, and the same kind of ACL gives new files the mode 0600.
+ *
  * `bits` are the permissions of group and others, as a directory has them: 070, 075, 050.
  */
 #ifndef ST_GROUP_ACCESS_H
@@ -32,5 +35,7 @@ size_t st_group_closed(const char *path, struct st_group group, bool fix);
 void st_group_begin(const char *path, struct st_group group);
 /* The same, if the directory that holds it is shared. */
 void st_group_follow(const char *path);
+/* If there is no group, closes all at and below `path` to other users, as far as it may. */
+void st_group_restrict(const char *path, struct st_group group);
 
 #endif

@@ -43,6 +43,9 @@
 /* A set with one member at most. So concurrent changes are no conflict, and setting the bit wins. */
 #define ST_DOCUMENT_MODE   "mode"
 #define ST_MODE_EXECUTABLE "executable"
+/* Likewise. With the member, only its owner may read the file. */
+#define ST_DOCUMENT_READERS "readers"
+#define ST_READERS_OWNER    "owner"
 
 /* The entities that begin so are no files, but hold data about files. */
 #define ST_FILE_DATA_PREFIX ST_DOCUMENT_PREFIX ".strata/"

@@ -650,7 +650,7 @@ static void test_a_file_system_without_exchange(void **state)
     world_init("w");
     world_run("echo old >w/.strata/file");
     const char *path = world_file("w", "file");
-    assert_int_equal(st_replace_prepare(&env, path, ST_STR("new\n"), &r, &fault), ST_OK);
+    assert_int_equal(st_replace_prepare(&env, path, ST_STR("new\n"), false, &r, &fault), ST_OK);
     assert_int_equal(st_replace_exchange(&env, path, &r, &fault), ST_OK);
     assert_true(st_file_has_line(path, "new"));
     assert_true(r.existed && st_file_has_line(r.beside, "old"));

@@ -1,4 +1,4 @@
-/* content.c - records binary content and the executable bit. See stored_bytes.c. */
+/* content.c - records binary content, the executable bit, and who may read a file. See stored_bytes.c. */
 #include "api/files/recording/content.h"
 
 #include "api/files/recording/gate.h"
@@ -73,6 +73,10 @@ static bool shares_mode(const struct st_file_entry *e)
 bool st_tracked_mode_is_current(const struct st_tracked *t, bool reads_disk)
 {
     const struct st_file_entry *e = t->e;
+    if (t->is_owner_only && !e->file.is_owner_only)
+        return false;
+    if (reads_disk && e->file.is_owner_only != st_file_is_owner_only(t->path))
+        return false;
     if (!shares_mode(e))
         return true;
     return e->file.is_executable == t->is_executable &&
@@ -109,6 +113,34 @@ int st_tracked_update_mode(struct st_tracked *t, enum st_mode_origin origin)
 
     if (code == STRATA_OK && on_disk != e->file.is_executable) {
         e->file.is_executable = on_disk;
+        st_files_changed(t->s, e);
+    }
+    return code;
+}
+
+int st_tracked_update_readers(struct st_tracked *t, bool may_open)
+{
+    struct st_file_entry *e = t->e;
+    if (e->is_dropped)
+        return STRATA_OK;
+
+    bool on_disk = st_file_is_owner_only(t->path);
+    bool was_closed = on_disk && !e->file.is_owner_only, was_opened = !on_disk && may_open;
+
+    int code = STRATA_OK;
+    if (on_disk != t->is_owner_only && (was_closed || was_opened)) {
+        struct st_op op = {.kind = on_disk ? ST_OP_ADD : ST_OP_REMOVE,
+                           .attribute = ST_STR(ST_DOCUMENT_READERS),
+                           .value = ST_STR(ST_READERS_OWNER)};
+        st_tracked_add(t, op, &(struct st_buf){0});
+        code = st_tracked_apply(t);
+    } else if (t->is_owner_only && !on_disk) {
+        st_file_make_owner_only(t->path);
+        on_disk = st_file_is_owner_only(t->path); /* so a failure is never taken for an edit */
+    }
+
+    if (code == STRATA_OK && on_disk != e->file.is_owner_only) {
+        e->file.is_owner_only = on_disk;
         st_files_changed(t->s, e);
     }
     return code;

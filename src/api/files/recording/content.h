@@ -26,5 +26,8 @@ enum st_mode_origin {
 void st_tracked_collect_mode(struct st_tracked *t, bool is_executable);
 /* Records a change of the bit, or else gives the file the shared one. The file is at t->path. */
 int st_tracked_update_mode(struct st_tracked *t, enum st_mode_origin origin);
+/* Likewise for "only its owner may read it". Strata never gives a file more readers. If the file has them,
+ * `may_open` says whether that is the user's choice. */
+int st_tracked_update_readers(struct st_tracked *t, bool may_open);
 
 #endif

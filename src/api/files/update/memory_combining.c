@@ -79,7 +79,8 @@ static bool has_text(const struct note_side *side, const struct st_buf *text)
 }
 
 /* A session may have written since the side was read. Then its text stays, and the next update starts again. */
-static int write_side(strata *s, const struct note_side *side, const struct st_buf *text)
+static int write_side(strata *s, const struct note_side *side, const struct st_buf *text,
+                      bool is_owner_only)
 {
     const char *path = side->path.text;
     struct st_replace replace;
@@ -88,7 +89,8 @@ static int write_side(strata *s, const struct note_side *side, const struct st_b
         return st_lib_no_memory(s);
     if (has_text(side, text))
         return STRATA_OK;
-    if (st_replace_prepare(s->log.env, path, st_buf_str(text), &replace, &fault) != ST_OK)
+    if (st_replace_prepare(s->log.env, path, st_buf_str(text), is_owner_only, &replace, &fault) !=
+        ST_OK)
         return st_lib_fault(s, &fault);
 
     st_point(&s->log, "memory.write");
@@ -161,8 +163,12 @@ static bool is_unchanged(const struct note_pair *p, const struct note_side *side
 static int give_both(struct note_pair *p, const struct st_buf *text)
 {
     st_memory_add_sums(p->path, st_buf_str(text), p->m->sums);
-    int code = write_side(p->m->s, &p->local, text);
-    return code == STRATA_OK && !p->m->is_one_way ? write_side(p->m->s, &p->shared, text) : code;
+    bool is_owner_only =
+        st_file_is_owner_only(p->local.path.text) || st_file_is_owner_only(p->shared.path.text);
+    int code = write_side(p->m->s, &p->local, text, is_owner_only);
+    return code == STRATA_OK && !p->m->is_one_way
+               ? write_side(p->m->s, &p->shared, text, is_owner_only)
+               : code;
 }
 
 static int copy_side(struct note_pair *p, const struct note_side *from, const struct note_side *to)
@@ -327,7 +333,7 @@ static int rename_in_index(struct st_combining *m, const char *note, const char 
         else if (rest.n > 0)
             st_buf_add_str(&text, st_take_front(&rest, 1));
     }
-    return write_side(m->s, &index.local, &text);
+    return write_side(m->s, &index.local, &text, false);
 }
 
 static int rename_local(struct note_pair *p)

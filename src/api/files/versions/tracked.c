@@ -195,14 +195,15 @@ int st_tracked_read_history(struct st_tracked *t)
     return code;
 }
 
-static enum st_code read_mode(struct st_tracked *t)
+static enum st_code read_member(struct st_tracked *t, const char *attribute, const char *member,
+                                bool *is_there)
 {
-    struct st_attribute mode;
+    struct st_attribute set;
     enum st_code code = st_attribute_read(st_index_kv(t->s->index), st_str_of(t->entity),
-                                          ST_STR(ST_DOCUMENT_MODE), &t->s->read, &mode);
-    t->is_executable = false;
-    for (size_t i = 0; code == ST_OK && i < mode.count; i++)
-        t->is_executable |= st_str_equal(mode.items[i].value, ST_STR(ST_MODE_EXECUTABLE));
+                                          st_str_of(attribute), &t->s->read, &set);
+    *is_there = false;
+    for (size_t i = 0; code == ST_OK && i < set.count; i++)
+        *is_there |= st_str_equal(set.items[i].value, st_str_of(member));
     return code;
 }
 
@@ -216,7 +217,9 @@ enum st_code st_tracked_load_facts(struct st_tracked *t)
     if (got == ST_OK)
         got = st_file_presence_read(kv, name, &t->s->read, &t->presence);
     if (got == ST_OK)
-        got = read_mode(t);
+        got = read_member(t, ST_DOCUMENT_MODE, ST_MODE_EXECUTABLE, &t->is_executable);
+    if (got == ST_OK)
+        got = read_member(t, ST_DOCUMENT_READERS, ST_READERS_OWNER, &t->is_owner_only);
     if (got == ST_OK)
         got = st_resets_read(kv, name, st_alloc_libc(), &t->resets);
     t->now.at = st_index_applied(t->s->index);

@@ -71,7 +71,7 @@ struct st_tracked {
     struct st_shown now;
     struct st_file_presence presence;
     struct st_resets resets;
-    bool is_executable;
+    bool is_executable, is_owner_only;
 };
 
 /* The time of the first version that is left; 0: none was dropped. */
@@ -100,7 +100,7 @@ const char *st_tracked_name(const struct st_tracked *t);
 enum st_code st_tracked_load_facts(struct st_tracked *t);
 enum st_code st_tracked_load_text(const struct st_tracked *t, uint64_t from, uint64_t edits,
                                   struct st_document *out);
-/* Sets t->now, t->presence and t->is_executable, without reading lines. */
+/* Sets t->now, t->presence and the mode, without reading lines. */
 int st_tracked_look(struct st_tracked *t);
 /* Whether the list says that the file shows t->now. */
 bool st_tracked_is_current(const struct st_tracked *t);

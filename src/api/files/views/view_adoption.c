@@ -123,7 +123,8 @@ int st_view_give_back(strata *s, struct st_file_entry *e, bool restore)
     if (code == STRATA_OK && restore)
         code = st_files_put_aside(s, path, st_buf_str(&file), "it gets its earlier text");
     if (code == STRATA_OK)
-        code = st_files_replace(s, e, path, st_buf_str(&next), st_buf_str(&file), &displaced);
+        code =
+            st_files_replace(s, e, path, st_buf_str(&next), false, st_buf_str(&file), &displaced);
     if (code != ST_CONFLICT)
         return code;
 

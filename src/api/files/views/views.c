@@ -339,8 +339,8 @@ static int rewrite_adopted(struct job *j, struct st_str saved)
     if (code == STRATA_OK)
         code = keep_rendering(j);
     if (code == STRATA_OK)
-        code = st_files_replace(j->s, j->e, j->path, st_buf_str(&j->next), st_buf_str(&j->file),
-                                &j->text);
+        code = st_files_replace(j->s, j->e, j->path, st_buf_str(&j->next), false,
+                                st_buf_str(&j->file), &j->text);
     if (code == STRATA_OK || code == ST_CONFLICT)
         memcpy(j->e->view.rendering, next.name, sizeof next.name);
     return code;
@@ -389,7 +389,7 @@ static int step(struct job *j)
         return STRATA_OK;
     code = keep_rendering(j);
     if (code == STRATA_OK)
-        code = st_files_replace(j->s, j->e, j->path, next, file, &j->text);
+        code = st_files_replace(j->s, j->e, j->path, next, false, file, &j->text);
     if (code == STRATA_OK)
         memcpy(j->e->view.rendering, j->hash, sizeof j->hash);
     return code;
@@ -417,7 +417,7 @@ static int screen(struct job *j)
     if (refusal == STRATA_OK || st_str_equal(text, file))
         return refusal;
 
-    int code = st_files_replace(j->s, j->e, j->path, text, file, &j->next);
+    int code = st_files_replace(j->s, j->e, j->path, text, false, file, &j->next);
     j->e->looked_ns = 0;
     return code == STRATA_OK ? refusal : code;
 }
@@ -554,7 +554,7 @@ static int put_or_take_away(struct job *j)
 {
     struct st_str file = st_buf_str(&j->file);
     if (j->next.n > 0)
-        return st_files_replace(j->s, j->e, j->path, st_buf_str(&j->next), file, &j->text);
+        return st_files_replace(j->s, j->e, j->path, st_buf_str(&j->next), false, file, &j->text);
     return st_files_take_away(j->s, j->e, j->path, file, &j->text);
 }
 

@@ -120,6 +120,9 @@ static int make_repository(struct share *sh)
     if (status == 0)
         status = run_git(sh, ST_GIT_ARGS("rev-parse", "--git-dir"));
 
+    if (status == 0 && is_new)
+        st_repository_restrict(sh->root);
+
     struct st_fault fault;
     if (status == 0 && sh->has_clients && st_home_repository_guard(sh->root, &fault) != ST_OK)
         status = cli_error(sh->c, fault.code, fault.hint, "%s", fault.message);
