@@ -28,7 +28,7 @@ setup() {
 @test "a file that 0.1.0 has tracked keeps its lines, and redact says what stays" {
     tar -C .. -xzf "$BATS_TEST_DIRNAME/state-v1.tar.gz"
     cd ../desk
-    try 0 redact 'seven of pi' --yes
+    try 3 redact 'seven of pi' --yes
     has "$output" "under version 0.1.0"
     has "$(strata fact get file:MEMORY.md text)" $'six\nseven of pi\n- appended'
 }

@@ -176,7 +176,7 @@ load secrets
     strata add two --after 1
     try 3 redact depends --yes
     effect "login-$SECRET" "$SECRET"
-    redact
+    try 3 redact - --yes <<<"$SECRET"
     has "$output" "an idempotency key"
     effect "login-$SECRET" "$SECRET"
     ran 1
