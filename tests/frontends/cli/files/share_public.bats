@@ -150,6 +150,21 @@ has_item() { # has_item FOLDER true|false
     has "$(strata -C b show 1)" local-result
 }
 
+@test "neither a worker nor a redaction sends what a hold keeps local" {
+    turn_public
+    strata -C a add -q local-task
+    strata -C a fact set -q api token wrong-place
+    try 0 -C a work --wait 0s -- echo local-output
+    person 4 -C a redact --fact api token --yes
+    try 0 -C a lock deploy -- true
+    is_not_on_hub local-
+
+    try 0 -C a sync --public
+    try 0 -C b sync
+    has "$(strata -C b show 2)" local-output
+    is_not_on_hub wrong-place
+}
+
 @test "a hold outlasts a silent host, and ends when the repository is private" {
     turn_public
     strata -C a fact set -q api host local-fact
