@@ -170,8 +170,8 @@ class Lease {
    * The lease expires without this step, so its failure need not hide the caller's own error.
    * @param {string[]} words
    */
-  async tryEnd(words, stdin = '') {
-    await this.step(words, stdin).catch(() => {});
+  async tryEnd(words) {
+    await this.step(words).catch(() => {});
   }
 
   /** @template T @param {string[]} renewal @param {() => Promise<T>} work */
@@ -249,6 +249,19 @@ async function awaitEnd(key, deadline) {
   }
 }
 
+/**
+ * The work is over, so its end must be recorded even if the text is refused for a secret.
+ * @param {(text: string) => Promise<unknown>} record @param {string} text
+ */
+async function withoutSecret(record, text) {
+  try {
+    await record(text);
+  } catch (error) {
+    if (!hasCode(error, 'denied')) throw error;
+    await record('not saved: it seems to have a secret');
+  }
+}
+
 /** @param {Lease} lease @param {() => unknown} effect */
 async function run(lease, effect) {
   await lease.step(['op', 'start']);
@@ -267,7 +280,7 @@ async function run(lease, effect) {
 
   const text = encode(result);
   try {
-    await lease.end(['op', 'report', '--result=-'], text);
+    await withoutSecret((saved) => lease.end(['op', 'report', '--result=-'], saved), text);
   } catch (cause) {
     throw new InDoubt('in_doubt', `${lease.name} has run, but that could not be recorded: ${cause}`, { cause });
   }
@@ -335,8 +348,9 @@ export async function nextTask(work, { channel, waitMs, leaseMs, retryInMs } = {
       result = await work(taskOf(lease, grant));
       lease.lost.throwIfAborted();
     } catch (error) {
+      const fail = ['fail', '--reason=-', ...duration('--retry-in', retryInMs)];
       if (lease.lost.aborted) await lease.tryEnd(['release']);
-      else await lease.tryEnd(['fail', '--reason=-', ...duration('--retry-in', retryInMs)], String(error));
+      else await withoutSecret((saved) => lease.step(fail, saved), String(error)).catch(() => {});
       throw error;
     }
   });

@@ -5,6 +5,7 @@
 #include "api/coordination/agent_heartbeats.h"
 #include "api/files/commands/uncommitted.h"
 #include "api/files/versions/file_merge.h"
+#include "api/handle/secret_guard.h"
 #include "api/internal/merge_queue.h"
 #include "api/internal/old_local_state.h"
 #include "api/landing/landing_state.h"
@@ -185,6 +186,7 @@ int strata_open(const char *dir, const strata_options *options, strata **out, st
     s->take_fetched = st_sync_take_fetched;
     s->name_uncommitted = st_uncommitted_names;
     s->task_hooks = &task_hooks;
+    s->screening = st_screening_default();
     s->git_host = &st_lib_git_host;
     st_landing_guard_install(s);
     st_person_guard_install(s);

@@ -277,6 +277,10 @@ static int agree(struct round *r)
         return sync_fault(r);
     if (r->consent >= wanted || r->o->dry_run || r->o->take_only)
         return STRATA_OK;
+    int code = st_unsent_secrets_check(r->s, wanted == ST_SYNC_LEDGER);
+    if (code != STRATA_OK)
+        return code;
+
     strata_sync_offer offer = {r->y.remote, r->url, 0, 0};
     if (ledger_offer(r, wanted == ST_SYNC_LEDGER) != ST_OK ||
         st_holding_lacks(&r->y, &(struct st_holding){0}, &offer.records, &offer.entries) != ST_OK)

@@ -14,6 +14,7 @@ test('refusals', files('refusals.py'), env: actions_env, depends: [strata, print
 test('refusals-more', files('refusals.py'), args: ['--seed', '2', '--rounds', '3'], env: actions_env,
   depends: [strata, print_table], timeout: 900)
 if has_agents
+  test('planted-secrets', files('planted_secrets.py'), env: actions_env, depends: [programs, print_table], timeout: 600)
   test('same-stories', files('same_stories.py'), env: actions_env, depends: [programs, print_table], timeout: 600)
   test('interrupted-stories', files('same_stories.py'), args: '--interrupted',
     env: actions_env + {'STRATA_SERVE_MORTAL': serve_mortal.full_path()},

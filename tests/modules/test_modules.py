@@ -83,6 +83,11 @@ class Python(World):
     def test_mistakes_and_surprises(self) -> None:
         self.run_program(*self.program, "surprises")
 
+    def test_a_secret_result_is_returned_but_not_saved(self) -> None:
+        self.run_program("sh", "-c", "git init -q && git init -q --bare ../hub && strata sync ../hub --yes")
+        self.run_program(*self.program, "secret")
+        self.assertEqual(self.data("op", "show", "rotate")["state"], "committed")
+
     def test_a_short_outage_loses_no_outcome(self) -> None:
         for step in ["op report", "lock release", "done"]:
             task = str(self.data("add", f"outage at {step}")["seq"])

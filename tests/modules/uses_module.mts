@@ -164,5 +164,13 @@ async function sleeps() {
   await strata.lock('db', listens, { leaseMs: LEASE_MS });
 }
 
-const stories = { worker, operations, surprises, sleeps, tasks_and_facts: tasksAndFacts, await_loss: awaitLoss };
+/** The workspace has a remote, so its screen refuses the result. */
+async function secret() {
+  const token = `ghp_${'A1b2'.repeat(9)}`;
+  assert.equal(await strata.once('rotate', () => token), token);
+  await assert.rejects(strata.once('rotate', never), /ResultLost.*secret/);
+  await assert.rejects(strata.addTask('deploy', { data: token }), /looks like/);
+}
+
+const stories = { worker, secret, operations, surprises, sleeps, tasks_and_facts: tasksAndFacts, await_loss: awaitLoss };
 await stories[process.argv[2] as keyof typeof stories]();

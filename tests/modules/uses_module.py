@@ -167,6 +167,14 @@ def await_loss() -> None:
             strata.once("slow", effect, lease=LEASE_SECONDS)
 
 
+def secret() -> None:
+    """The workspace has a remote, so its screen refuses the result."""
+    token = "ghp_" + "A1b2" * 9
+    assert strata.once("rotate", lambda: token) == token
+    raises(strata.ResultLost, "secret", strata.once, "rotate", never)
+    raises(strata.StrataError, "looks like", lambda: strata.add_task("deploy", data=token))
+
+
 def sleeps() -> None:
     """While a machine sleeps, only its wall clock goes on."""
     with raises(strata.LeaseLost, "not renewed in time"), strata.next_task(lease=LEASE_SECONDS) as task:

@@ -160,10 +160,19 @@ class Lease:
                     raise
             time.sleep(_POLL_SECONDS)
 
-    def _try_end(self, *words: str, stdin: str = "") -> None:
+    def _end_with_text(self, words: list[str], text: str, patience: float = _OUTAGE_SECONDS_MAX) -> None:
+        """The work is over, so its end must be recorded even if the text is refused for a secret."""
+        try:
+            self._end(*words, stdin=text, patience=patience)
+        except StrataError as error:
+            if error.code != "denied":
+                raise
+            self._end(*words, stdin="not saved: it seems to have a secret", patience=patience)
+
+    def _try_end(self, *words: str) -> None:
         """The lease expires without this step, so its failure need not hide the caller's own error."""
         with suppress(StrataError, OSError):
-            self._end(*words, stdin=stdin, patience=0)
+            self._end(*words, patience=0)
 
     @contextmanager
     def _renewed(self, command: list[str], option: str) -> Iterator[None]:
@@ -251,7 +260,7 @@ def _run(run: Lease, effect: Callable[[], object]) -> str:
 
         text = _encode(result)
         try:
-            run._end("op", "report", "--result=-", stdin=text)
+            run._end_with_text(["op", "report", "--result=-"], text)
         except StrataError as error:
             raise InDoubt("in_doubt", f"{run._name} has run, but that could not be recorded: {error}") from error
         return text
@@ -321,7 +330,8 @@ def next_task(*, channel: str | None = None, wait: float | None = None, lease: f
                 raise task._loss
         except BaseException as error:
             if isinstance(error, Exception) and task._loss is None:
-                task._try_end("fail", "--reason=-", *_duration("--retry-in", retry_in), stdin=repr(error))
+                with suppress(StrataError, OSError):
+                    task._end_with_text(["fail", "--reason=-", *_duration("--retry-in", retry_in)], repr(error), 0)
             else:
                 task._try_end("release")
             raise

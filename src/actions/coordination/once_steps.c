@@ -189,6 +189,7 @@ const struct action once_step_actions[] = {
         .name = "once checked",
         .params = {&param_op_key, &param_ledger_evidence, &param_op_result},
         .offered = TO_HTTP,
+        .collects = true,
         .run = once_checked,
         .summary = "record that the check of a queryable operation has found its effect",
     },

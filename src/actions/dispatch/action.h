@@ -74,6 +74,7 @@ struct action {
     const char
         *listed_by; /* the command that shows a person what an agent was refused; NULL: pending */
     bool reads;     /* records nothing that its caller asked for, so a repeat is harmless */
+    bool collects;  /* its texts are output that Strata has collected, so secrets are masked */
     bool repeats_for_tasks; /* the command line takes several tasks, and runs it for each */
 
     int (*run)(struct action_call *call);

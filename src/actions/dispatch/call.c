@@ -2,6 +2,7 @@
 #include "actions/dispatch/action.h"
 
 #include "actions/dispatch/access_token_scope.h"
+#include "api/internal/record_screen.h"
 
 const struct param param_limit = {
     .name = "limit",
@@ -230,6 +231,17 @@ static int run_for_caller(struct action_call *call)
     return code;
 }
 
+static int run_screened(struct action_call *call)
+{
+    if (!call->action->collects)
+        return run_for_caller(call);
+
+    enum st_screening before = st_screening_set(call->s, ST_SECRETS_MASKED);
+    int code = run_for_caller(call);
+    (void)st_screening_set(call->s, before);
+    return code;
+}
+
 int action_run(struct action_call *call)
 {
     const struct action *action = call->action;
@@ -242,7 +254,7 @@ int action_run(struct action_call *call)
         return call->error.code;
 
     resolve_tasks(call);
-    int code = run_for_caller(call);
+    int code = run_screened(call);
     if (code != STRATA_OK)
         return action_fail(call, code);
     ST_ASSERT(call->error.code == STRATA_OK);

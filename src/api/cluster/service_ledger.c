@@ -2,6 +2,7 @@
 #include "api/internal/service_ledger.h"
 
 #include "api/coordination/ledger_access.h"
+#include "api/handle/secret_guard.h"
 #include "api/replicas/format_raising.h"
 #include "engine/strong/ledger/etcd_client.h"
 #include "engine/strong/ledger/etcd_cluster.h"
@@ -60,6 +61,8 @@ int st_cluster_move_out(strata *s, const char *person)
 int st_cluster_force(strata *s, const char *person, const char *reason)
 {
     int code = st_lib_text_check(s, "reason", reason, true);
+    if (code == STRATA_OK)
+        code = st_screen_reason(s, person, reason);
     if (code == STRATA_OK)
         code = open_for(s, person);
     return code == STRATA_OK ? result_of(s, st_ledger_recover(s->ledger, person, reason)) : code;

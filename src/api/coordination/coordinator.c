@@ -5,6 +5,7 @@
 #include "api/coordination/ledger_access.h"
 
 #include "api/handle/ephemeral_writing.h"
+#include "api/handle/secret_guard.h"
 #include "api/internal/attention.h"
 #include "api/internal/ledger_home.h"
 #include "base/os/file_replace.h"
@@ -137,7 +138,9 @@ int strata_commands(strata *s, uint64_t after, uint64_t limit,
 static int check_person(strata *s, const char *person, const char *reason)
 {
     int code = st_lib_text_check(s, "operator's name", person, true);
-    return code == STRATA_OK ? st_lib_text_check(s, "reason", reason, true) : code;
+    if (code == STRATA_OK)
+        code = st_lib_text_check(s, "reason", reason, true);
+    return code == STRATA_OK ? st_screen_reason(s, person, reason) : code;
 }
 
 int st_lib_ledger_found(strata *s)

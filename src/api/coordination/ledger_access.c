@@ -4,6 +4,7 @@
 #include "api/coordination/earlier_entries.h"
 #include "api/coordination/releases.h"
 #include "api/handle/background_wake.h"
+#include "api/handle/secret_guard.h"
 #include "engine/store/log/lanes.h"
 #include "engine/strong/ledger/ledger_notes.h"
 #include "engine/strong/ledger/ledger_programs.h"
@@ -136,14 +137,17 @@ int st_lib_submit(strata *s, struct st_command *commands, size_t count,
 {
     if (st_earlier_entry_recall(&s->request, commands, count, results))
         return STRATA_OK;
+    int code = st_screen_entry(s, commands, count);
+    if (code != STRATA_OK)
+        return code;
     if (check_may_wait(s) != STRATA_OK)
         return STRATA_UNAVAILABLE;
 
     const struct st_command *release = st_release_among(commands, count);
     if (release != NULL)
         st_releasing_begin(s, release);
-    int code = s->grant_hooks != NULL ? s->grant_hooks->submit(s, commands, count, results)
-                                      : st_lib_submit_plain(s, commands, count, results);
+    code = s->grant_hooks != NULL ? s->grant_hooks->submit(s, commands, count, results)
+                                  : st_lib_submit_plain(s, commands, count, results);
     st_releasing_end(s);
     return code;
 }

@@ -98,8 +98,10 @@ bool st_unsent_results_send(strata *s)
         return false;
 
     strata_error kept = s->error;
+    enum st_screening before = st_screening_set(s, ST_SECRETS_MASKED); /* their callers are gone */
     (void)env->list(env->ctx, st_path_in(s->log.dir, ST_UNSENT_RESULTS_DIR).text, visit_result,
                     &walk);
+    (void)st_screening_set(s, before);
     s->error = kept;
     if (walk.has_failed || st_ledger_unstarted_find(s->ledger) == 0)
         return walk.has_failed;

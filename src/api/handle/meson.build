@@ -12,7 +12,7 @@ library_sources += files(
   'replica_names.c',
   'replica_versions.c',
   'request_tag.c',
-  'screen.c',
+  'secret_guard.c',
   'stage_moves.c',
   'worktree_paths.c',
   'writing.c',

@@ -3,6 +3,7 @@
 
 #include "api/handle/background_wake.h"
 #include "api/handle/ephemeral_writing.h"
+#include "api/handle/secret_guard.h"
 #include "engine/core/own_entities.h"
 
 static bool needs_own_guard(const struct st_record *r, unsigned flags)
@@ -110,6 +111,8 @@ static int append(strata *s, struct st_record *r, st_lib_check *check, void *arg
         return code;
     if (st_log_lock(&s->log) == ST_OK) {
         code = reads ? check_locked(s, r, check, arg, flags) : STRATA_OK;
+        if (code == STRATA_OK && (flags & ST_APPEND_SCREENED) == 0)
+            code = st_screen_record(s, r); /* the check may have added operations */
         if (code == STRATA_OK)
             code = append_locked(s, r, drafts);
         st_log_unlock(&s->log);

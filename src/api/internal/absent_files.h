@@ -29,8 +29,6 @@ void st_staying_describe(strata *s, void (*say)(void *arg, const char *text), vo
 /* Visits the files and folders of clients' homes that should not have left, but have. One may come twice. */
 typedef void st_home_leak_visit(void *arg, const char *path);
 void st_home_leaks_each(strata *s, st_home_leak_visit *visit, void *arg);
-/* The same for the shared files that Git would encrypt, unless the user has tracked them by name. */
-void st_plain_text_leaks_each(strata *s, st_home_leak_visit *visit, void *arg);
 /* Whether the name or the command of a Git filter suggests that it encrypts. */
 bool st_names_encryption(struct st_str text);
 

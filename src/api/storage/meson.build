@@ -20,4 +20,5 @@ library_sources += files(
   'redact_staged.c',
   'restore.c',
   'retired_replicas.c',
+  'unsent_secrets.c',
 )

@@ -8,6 +8,7 @@
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/common/git_driver_setup.h"
+#include "frontends/cli/common/secret_review.h"
 #include "frontends/cli/common/sync_progress.h"
 #include "frontends/cli/common/sync_unit.h"
 #include "frontends/cli/files/found_files.h"
@@ -171,6 +172,8 @@ static int offer_git_records(struct cli *c, const strata_init_result *made)
                                    .network_ms = c->wait_ms};
     strata_sync_result result;
     int status = cli_open(c);
+    if (status == 0)
+        status = cli_review_secrets(c, c->dir, false);
     if (status != 0)
         return status;
     int code = strata_sync(c->s, &options, &result);

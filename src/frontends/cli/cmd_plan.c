@@ -522,7 +522,7 @@ const struct cli_command cli_plan_commands[] = {
       {"strata plan codex \"add CSV export to the reports page\"", "begin with an idea"},
       {"strata plan claude PLAN.md --save tasks.json --model opus", "edit the proposal first"},
       {"strata plan PLAN.md --yes -- ./ask-model.sh", "any other command"}},
-     cmd_plan, CLI_PASSES_ON},
+     cmd_plan, CLI_COLLECTS | CLI_PASSES_ON},
     {0},
 };
 /* clang-format on */

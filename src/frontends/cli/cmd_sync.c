@@ -15,6 +15,7 @@
 #include "base/util/alloc.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/common/running_service.h"
+#include "frontends/cli/common/secret_review.h"
 #include "frontends/cli/common/shared_folders.h"
 #include "frontends/cli/common/sync_progress.h"
 #include "frontends/cli/common/sync_unit.h"
@@ -560,6 +561,11 @@ static int run_sync(struct cli *c)
         return c->status;
     if (cli_given(c, &opt_no_unit))
         return remove_unit(c);
+
+    bool with_ledger = cli_given(c, &opt_ledger);
+    int status = c->arg_count > 0 || with_ledger ? cli_review_secrets(c, c->dir, with_ledger) : 0;
+    if (status != 0)
+        return status;
 
     struct syncing y = {.c = c};
     int code =

@@ -12,6 +12,7 @@
 #include "base/os/sandbox_relay.h"
 #include "frontends/cli/commands.h"
 #include "frontends/cli/common/client_paths.h"
+#include "frontends/cli/common/secret_review.h"
 #include "frontends/cli/common/shared_tasks.h"
 #include "frontends/cli/files/git_hooks.h"
 #include "frontends/cli/operator/cli_operator.h"
@@ -40,7 +41,7 @@ static int run(struct cli *c)
         cli_help_everyday(stderr);
         return strata_code_exit(STRATA_USAGE);
     }
-    if (cli_check_remote(c) != 0)
+    if (cli_check_remote(c) != 0 || cli_choose_screening(c) != 0)
         return c->status;
 
     if (cli_stdout_is_terminal() && !c->json && tones_are_wanted())

@@ -1,6 +1,7 @@
 /* allowing.c - the operator's answer to a file that is on hold for a secret, as a copy, or as an archive. */
 #include "api/files/clients/own_memory.h"
 #include "api/files/disk/replacing.h"
+#include "api/files/git/encrypted_paths.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/recording/new_secrets.h"
 #include "api/files/rules/copy_holds.h"
@@ -20,6 +21,7 @@ static int allow_file(strata *s, struct st_file_entry *e, const char *where)
         return code;
 
     e->file.holds_edits = false;
+    st_plain_text_allow(s, e->path);
     st_secrets_add_known(s, st_buf_str(&t.file));
     if (e->kind == ST_ENTRY_VIEW)
         return st_view_update(s, e, ST_VIEW_DIRTY);

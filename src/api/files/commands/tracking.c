@@ -495,6 +495,7 @@ static int track_file(strata *s, const char *given)
         look_back_in_job(s);
     if (e->scope != ST_SCOPE_LOCAL && !e->file.is_named && st_git_encrypts(s, path))
         e->scope = ST_SCOPE_LOCAL; /* naming it is the choice to share its plain text */
+    st_plain_text_allow(s, e->path);
     if (e->content == 0 && st_path_is_in_whole_directory(s, path))
         st_unreceived_look_again(s);
 

@@ -190,24 +190,23 @@ static int add_attributes(const struct filter_search *search, const char *folder
     return STRATA_OK;
 }
 
-void st_plain_text_leaks_each(strata *s, st_home_leak_visit *visit, void *arg)
+static struct st_pathname allowed_list(const strata *s)
 {
-    if (!st_files_find(s) || st_files_list(s) != STRATA_OK)
-        return;
+    return st_path_in(s->log.dir, "views/plain-text");
+}
 
-    ST_AUTO(st_buf_release)
-    struct st_buf paths = st_buf_new(), attributes = st_buf_new(), found = st_buf_new();
-    const struct st_file_list *r = &s->files->registry;
-    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
-        if (e->kind == ST_ENTRY_FILE && e->content != 0 && e->scope != ST_SCOPE_LOCAL &&
-            !e->file.is_named)
-            st_buf_add_item(&paths, st_str_of(e->path));
+bool st_plain_text_is_held(strata *s, const char *path)
+{
+    /* Each save comes here, and few folders have filters. So Git runs only if one is named. */
+    ST_AUTO(st_buf_release) struct st_buf attributes = st_buf_new();
+    (void)each_folder(&(struct filter_search){s, "", st_str_of(path)}, add_attributes, &attributes);
+    return strstr(st_buf_text(&attributes), "filter=") != NULL &&
+           !st_file_has_line(allowed_list(s).text, path) && st_git_encrypts(s, path);
+}
 
-    /* Each `status` comes here, and few folders have filters. So Git runs only if one is named. */
-    (void)each_folder(&(struct filter_search){s, "", st_buf_str(&paths)}, add_attributes,
-                      &attributes);
-    if (strstr(st_buf_text(&attributes), "filter=") != NULL)
-        (void)st_git_encrypted_below(s, "", st_buf_str(&paths), &found);
-    for (struct st_str rest = st_buf_str(&found); rest.n > 0;)
-        visit(arg, st_take_until(&rest, '\0').p);
+/* After a failure the file stays on hold, and its pending item says so. */
+void st_plain_text_allow(strata *s, const char *path)
+{
+    if (st_plain_text_is_held(s, path))
+        (void)st_file_print(allowed_list(s).text, ST_FILE_APPEND, "%s\n", path);
 }

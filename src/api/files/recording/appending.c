@@ -28,7 +28,7 @@ static int append_record(strata *s, struct st_record *record)
     if (f->has_unflushed_save)
         st_files_flush_noted(s);
 
-    unsigned flags = STRATA_NO_FLUSH | ST_APPEND_BY(ST_BY_DECREE);
+    unsigned flags = STRATA_NO_FLUSH | ST_APPEND_SCREENED | ST_APPEND_BY(ST_BY_DECREE);
     int code = st_lib_append_or_draft(s, record, flags, &f->drafts);
     if (code != STRATA_OK)
         return code;

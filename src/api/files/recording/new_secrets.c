@@ -3,6 +3,7 @@
 
 #include "api/files/list/linked_worktree.h"
 #include "api/files/versions/stored_text.h"
+#include "api/handle/secret_guard.h"
 #include "api/internal/front_sharing.h"
 #include "engine/eventual/tracked_text_presence.h"
 #include "engine/store/log/lanes.h"
@@ -121,7 +122,7 @@ static void keep_changed_part(struct st_str *a, struct st_str *b)
 }
 
 /* The place counts, and not what has tracked the file. A further worktree has no directories of its own. */
-bool st_path_is_screened(strata *s, const char *path)
+bool st_path_is_of_whole(strata *s, const char *path)
 {
     const struct st_file_entry *e = st_files_entry(s, path);
     bool is_job =
@@ -136,7 +137,8 @@ bool st_new_secret_find(strata *s, struct st_outgoing_text outgoing, struct st_f
     keep_changed_part(&rest, &outgoing.shared);
     if (!st_secret_next(&rest, secret))
         return false;
-    if (outgoing.path != NULL && !st_path_is_screened(s, outgoing.path))
+    if (outgoing.path != NULL && !st_lib_has_had_remote(s) &&
+        !st_path_is_of_whole(s, outgoing.path))
         return false;
 
     st_secrets_add_known(s, outgoing.shared);

@@ -3,7 +3,7 @@
  *
  * A secret is *known* if a task has it, or if any shared file has ever had it. It has left already, so
  * holding it would protect nothing. Therefore neither an upgrade nor a move puts a shared file on hold.
- * All files below a directory that is tracked with `--all` are screened, also those tracked by name, and no others.
+ * Until the workspace has a remote, only the files below a directory that is tracked with `--all` are screened.
  */
 #ifndef ST_NEW_SECRETS_H
 #define ST_NEW_SECRETS_H
@@ -22,7 +22,7 @@ struct st_outgoing_text {
     struct st_str unrecorded; /* the part of the text that will not be recorded */
 };
 
-bool st_path_is_screened(strata *s, const char *path);
+bool st_path_is_of_whole(strata *s, const char *path);
 /* Finds the first secret that is not known. It points into the text. Must not run within a read. */
 bool st_new_secret_find(strata *s, struct st_outgoing_text outgoing,
                         struct st_found_secret *secret);

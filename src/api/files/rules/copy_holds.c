@@ -413,7 +413,7 @@ int st_copy_screen(strata *s, const struct st_file_entry *e, struct st_str text,
     bool could_leave = *refusal == ST_REFUSAL_NONE || *refusal == ST_REFUSAL_SECRET;
     if (!could_leave || text.n == 0 || e == s->files->privacy.allowed)
         return STRATA_OK;
-    if (e->scope == ST_SCOPE_LOCAL && !st_path_is_screened(s, e->path))
+    if (e->scope == ST_SCOPE_LOCAL && !st_path_is_of_whole(s, e->path))
         return STRATA_OK;
 
     struct screened_file file = {s, e->path, text, .shared = shared};

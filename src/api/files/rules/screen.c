@@ -6,11 +6,13 @@
 #include "api/files/rules/screen.h"
 
 #include "api/files/clients/own_memory.h"
+#include "api/files/git/encrypted_paths.h"
 #include "api/files/recording/new_secrets.h"
 #include "api/files/rules/copy_holds.h"
 #include "api/files/versions/known_lines.h"
 #include "api/files/versions/presence.h"
 #include "api/files/versions/stored_bytes.h"
+#include "api/handle/secret_guard.h"
 
 /* --- sending ---------------------------------------------------------------------------------- */
 
@@ -51,6 +53,15 @@ static int refuse(struct st_tracked *t, struct st_str file, const struct st_foun
     }
 }
 
+static int hold_plain_text(struct st_tracked *t)
+{
+    t->refusal = ST_REFUSAL_SECRET;
+    t->is_screened = false;
+    return st_lib_fail(t->s, ST_DENIED,
+                       "Git now encrypts it, and Strata would share the plain text, so nothing was "
+                       "recorded");
+}
+
 /* Asks for the verdict with these facts, and with the secrets of the text. */
 static int judge(struct st_tracked *t, unsigned facts, struct st_str text, struct st_str shared)
 {
@@ -64,6 +75,12 @@ static int judge(struct st_tracked *t, unsigned facts, struct st_str text, struc
     enum st_taken_by taken_by = t->e->is_whole ? ST_TAKEN_BY_WHOLE_DIRECTORY : ST_TAKEN_BY_NAME;
     t->refusal = st_file_verdict(&(struct st_file_question){taken_by, .facts = facts}).refusal;
     t->is_screened = t->refusal == ST_REFUSAL_NONE;
+
+    /* A new file that Git encrypts is not tracked in the first place. */
+    bool is_edit = t->e->content != 0 && text.n > 0 && !st_str_equal(text, shared);
+    if (t->is_screened && is_edit && st_lib_has_had_remote(t->s) &&
+        st_plain_text_is_held(t->s, t->e->path))
+        return hold_plain_text(t);
     return refuse(t, text, &secret);
 }
 

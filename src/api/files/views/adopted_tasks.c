@@ -52,7 +52,8 @@ static int take_numbers(strata *s, struct numbering *n)
 {
     struct st_op op = st_task_op(ST_OP_SET, NULL, "imported", ST_STR("yes"));
     n->record = st_task_record(s, &op, 1);
-    int code = st_lib_append(s, &n->record, choose_numbers, n, STRATA_NO_FLUSH);
+    int code =
+        st_lib_append(s, &n->record, choose_numbers, n, STRATA_NO_FLUSH | ST_APPEND_SCREENED);
     n->record.ops = NULL;
     s->files->recorded = s->files->recorded || code == STRATA_OK;
     return code;

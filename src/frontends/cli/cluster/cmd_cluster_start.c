@@ -6,6 +6,7 @@
 
 #include "actions/machine/etcd_program.h"
 #include "base/util/alloc.h"
+#include "frontends/cli/common/secret_review.h"
 #include "frontends/cli/coordination/cli_ledger.h"
 
 #include <inttypes.h>
@@ -113,6 +114,10 @@ static int start_first(struct cli *c, json_t *settings, struct machine *m)
             "start the cluster on the coordinator, and join it from here; see `strata coordinator "
             "show`",
             "this replica is not the coordinator, so it cannot move the ledger into a cluster");
+    c->status = cli_review_secrets(c, c->dir, true);
+    if (c->status != 0)
+        return c->status;
+
     json_object_set_new(settings, "cluster",
                         json_sprintf("%llu", strtoull(cluster_random(8).text, NULL, 16) | 1));
     cli_recall_port(c, settings);

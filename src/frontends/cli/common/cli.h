@@ -83,6 +83,7 @@ enum cli_trait {
     CLI_SYNCS = 1024,       /* it sends what cli_open() records, and calls st_background_resume() */
     CLI_PASSES_ALL = 4096,  /* each option that it lacks is an argument, wherever it stands */
     CLI_AWAITS_WORK = 8192, /* its --wait is for a task, a message, a lock or a key */
+    CLI_COLLECTS = 16384,   /* it records what other programs print, so secrets are masked */
 };
 
 struct cli_command {
@@ -155,7 +156,7 @@ struct cli {
 /* Valid with every command, before and after it; then NULL. */
 extern const struct cli_option *const cli_global_options[];
 extern const struct cli_option opt_agent, opt_sub_agent, opt_dir, opt_state_dir, opt_json,
-    opt_quiet, opt_no_flush, opt_wait, opt_help_short, opt_help, opt_version;
+    opt_quiet, opt_no_flush, opt_allow_secret, opt_wait, opt_help_short, opt_help, opt_version;
 
 extern const struct cli_option opt_dry_run, opt_as_of, opt_limit, opt_fix, opt_key, opt_class,
     opt_valid_for, opt_needs_approval, opt_reason, opt_by, opt_ttl, opt_force, opt_agents_md,

@@ -10,6 +10,7 @@ program_sources += files(
   'running_service.c',
   'service_check.c',
   'shared_folders.c',
+  'secret_review.c',
   'shared_options.c',
   'shared_tasks.c',
   'stdout_lines.c',

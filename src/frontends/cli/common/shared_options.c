@@ -20,6 +20,9 @@ const struct cli_option opt_quiet = {"--quiet", 'q', NULL,
 const struct cli_option opt_no_flush = {
     "--no-flush", 0, NULL,
     "do not wait for the disk; faster, but a power cut may lose the last seconds", 0};
+const struct cli_option opt_allow_secret = {
+    "--allow-secret", 0, NULL, "record or send text that seems to have a secret; needs an operator",
+    0};
 const struct cli_option opt_wait = {
     "--wait", 0, "DURATION", "longest wait for another process (500ms, 10s, 2m); default: 10s", 0};
 const struct cli_option opt_help_short = {"-h", 'h', NULL, "short help", 0};
@@ -27,8 +30,9 @@ const struct cli_option opt_help = {"--help", 0, NULL, "full help, examples firs
 const struct cli_option opt_version = {"--version", 'V', NULL, "print the version", 0};
 
 const struct cli_option *const cli_global_options[] = {
-    &opt_agent,    &opt_sub_agent, &opt_dir,        &opt_state_dir, &opt_json,    &opt_quiet,
-    &opt_no_flush, &opt_wait,      &opt_help_short, &opt_help,      &opt_version, NULL};
+    &opt_agent,    &opt_sub_agent,    &opt_dir,  &opt_state_dir,  &opt_json, &opt_quiet,
+    &opt_no_flush, &opt_allow_secret, &opt_wait, &opt_help_short, &opt_help, &opt_version,
+    NULL};
 
 const struct cli_option opt_dry_run = {"--dry-run", 'n', NULL,
                                        "say what would be done, and do nothing", 0};

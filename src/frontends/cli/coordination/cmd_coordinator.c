@@ -4,6 +4,7 @@
 
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
+#include "frontends/cli/common/secret_review.h"
 #include "frontends/cli/common/sync_progress.h"
 
 static const struct cli_option opt_to = {"--to", 0, "DIR|PLACE", "the new coordinator", 0};
@@ -34,6 +35,10 @@ static int ask_consent(void *progress, const strata_sync_offer *offer)
 
 static int move_to_remote(struct cli *c, const char *person)
 {
+    int status = cli_review_secrets(c, c->dir, true);
+    if (status != 0)
+        return status;
+
     bool is_forced = cli_given(c, &opt_force);
     struct sync_progress progress = sync_progress_begin(c);
     strata_sync_options sync = {.size = sizeof sync,

@@ -750,7 +750,7 @@ const struct cli_command cli_once_commands[] = {
        "exit 75 means that nothing was sent: try again"},
       {"strata once --key rotate-3 --private-output -- ./rotate", "it may print a secret"},
       {"strata once --key pay-9 --needs-approval -- ./pay 9", "require an operator's approval"}},
-     cmd_once, CLI_WRAPS | CLI_AWAITS_WORK},
+     cmd_once, CLI_COLLECTS | CLI_WRAPS | CLI_AWAITS_WORK},
     {"spend", "BUDGET AMOUNT -- COMMAND [ARGUMENT ...]", 3, 4096,
      {&opt_key, &opt_up_to, &opt_once_per, &opt_period_zone, &opt_class, &opt_valid_for,
       &opt_timeout, &opt_needs_approval, &opt_nothing_on, &opt_retries, &opt_retry_pause,
@@ -764,7 +764,7 @@ const struct cli_command cli_once_commands[] = {
      "If the amount does not fit, the command does not run, and the exit code is 114.",
      {{"strata spend ads 12.50 --key invoice-77 -- ./pay.sh", "pays once"},
       {"strata spend gpu --up-to 30 --key render-3 -- ./render.sh", "the cost is not known yet"}},
-     cmd_spend, CLI_WRAPS | CLI_AWAITS_WORK},
+     cmd_spend, CLI_COLLECTS | CLI_WRAPS | CLI_AWAITS_WORK},
     {0},
 };
 /* clang-format on */

@@ -31,11 +31,6 @@ static const struct cli_option opt_merge_offer = {
     0};
 static const struct cli_option opt_whole_directory = {
     "--all", 0, NULL, "with DIR/: also share scripts, other text, and binary files up to 4 MiB", 0};
-static const struct cli_option opt_allow_secret = {
-    "--allow-secret", 0, NULL,
-    "share FILE, or all files of DIR/ that are on hold, although they seem to have secrets, are "
-    "copies of private files, or are archives; needs an operator",
-    0};
 static const struct cli_option opt_shared_files = {
     "--shared", 0, NULL, "list the files of all replicas, also deleted and left-out ones", 0};
 
@@ -240,17 +235,6 @@ static int check_whole(struct cli *c, bool has_mode)
     return 0;
 }
 
-static int check_operator(struct cli *c)
-{
-    const char *why_not = cli_given(c, &opt_allow_secret) ? cli_why_no_person(c) : NULL;
-    if (why_not == NULL)
-        return 0;
-    return cli_refuse(c, STRATA_DENIED,
-                      "nothing was shared; ask an operator (a human, not an agent or script) to "
-                      "run it at a terminal",
-                      "`strata track --allow-secret` needs an operator%s", why_not);
-}
-
 static int cmd_track(struct cli *c)
 {
     const struct track_mode *mode = NULL;
@@ -279,8 +263,6 @@ static int cmd_track(struct cli *c)
         return cli_usage(c, "%s needs a FILE", mode->option->name);
     if (c->repeat_count > 0 && (mode != NULL || cli_given(c, &opt_shared_files)))
         return cli_usage(c, "--except goes with --all only");
-    if (check_operator(c) != 0)
-        return c->status;
     int status = cli_open(c);
     if (status != 0)
         return status;
@@ -323,7 +305,7 @@ static int cmd_append(struct cli *c)
 const struct cli_command cli_track_commands[] = {
     {"track", "[FILE ...]", 0, 1024,
      {&opt_seen_file, &opt_take_file, &opt_only_problem, &opt_with_joined, &opt_without_joined,
-      &opt_merge_offer, &opt_except, &opt_whole_directory, &opt_allow_secret, &opt_shared_files},
+      &opt_merge_offer, &opt_except, &opt_whole_directory, &opt_shared_files},
      "share files or a directory, and merge edits; without FILE, list them",
      "`strata share` tracks a whole folder for you. Use track to list the shared files, or to share "
      "fewer.\n\n"
@@ -337,7 +319,9 @@ const struct cli_command cli_track_commands[] = {
      "Backups of a skipped file are skipped too. The rules of .gitignore reach the other replicas, "
      "which adopt them; `track '!RULE'` removes an adopted one.\n\n"
      "--all adds scripts, package manifests, other text and binary files; each replica has to choose "
-     "it. There a save with a well-known token or a private key is put on hold.\n\n"
+     "it.\n\n"
+     "A save is put on hold if it seems to have a secret, is a copy of a private file, or is an "
+     "archive. With --allow-secret, an operator shares FILE all the same, or each such file of DIR/.\n\n"
      "A pattern in quotes tracks the matching files, also future and received ones; ** stands for "
      "any directories. There a deletion stays local. `track FILE` restores a deleted file. A file "
      "can hold 64 MB of text, and a line 240 KiB.\n\n"

@@ -304,7 +304,7 @@ const struct cli_command cli_land_commands[] = {
      {{"strata land", "work the queue until it is empty"},
       {"strata land --follow", "keep running"},
       {"strata land --wait 10m", "wait for your edits to be committed, or for a fix of the target branch"}},
-     cmd_land, CLI_AWAITS_WORK},
+     cmd_land, CLI_COLLECTS | CLI_AWAITS_WORK},
     {0},
 };
 /* clang-format on */

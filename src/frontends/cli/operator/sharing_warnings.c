@@ -164,23 +164,6 @@ static void add_leaks(struct cli *c, json_t *warnings)
                               stop[0] != '\0' ? "their history remains" : leaked, erase));
 }
 
-static void add_plain_text(struct cli *c, json_t *warnings)
-{
-    json_auto_t *paths = json_object();
-    st_plain_text_leaks_each(c->s, note_leak, paths);
-    if (json_object_size(paths) == 0)
-        return;
-
-    const char *first = json_object_iter_key(json_object_iter(paths));
-    size_t more = json_object_size(paths) - 1;
-    add_warning(warnings, "plain_text",
-                out_json_line("Git encrypts %s%s, but Strata shares the plain text; stop that with "
-                              "`strata untrack FILE` on each machine, and see `strata help redact` "
-                              "for the history; or agree to it with `strata track FILE`",
-                              st_path_as_seen(c->s, first).text,
-                              more > 0 ? cli_format(c, " and %zu more", more) : ""));
-}
-
 static void add_stopped_git(struct cli *c, json_t *warnings)
 {
     const char *command = st_git_unfinished_operation(c->s).command;
@@ -201,7 +184,6 @@ json_t *sharing_warnings(struct cli *c, bool with_left_out)
     (void)st_replicas_overdue_each(c->s, add_silent, warnings);
     if (with_left_out) {
         add_leaks(c, warnings);
-        add_plain_text(c, warnings);
         projects_check_rules(c, add_project_rule, warnings);
         if (!st_clone_is_ephemeral(c->s) && !st_replica_has_left(c->s))
             add_left_out(c, warnings);

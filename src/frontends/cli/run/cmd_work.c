@@ -294,7 +294,7 @@ const struct cli_command cli_work_commands[] = {
      {{"strata work --agent coder -- ./solve.sh", "keep running"},
       {"strata work --wait 0s -- ./solve.sh", "exit when no task is ready"},
       {"strata work --budget llm --up-to 2 -- claude -p --output-format json", "within a budget"}},
-     cmd_work, CLI_WRAPS | CLI_AGENT | CLI_AWAITS_WORK},
+     cmd_work, CLI_COLLECTS | CLI_WRAPS | CLI_AGENT | CLI_AWAITS_WORK},
     {"run", "CLIENT [ARGUMENT ...] | -- COMMAND [ARGUMENT ...]", 1, 4096,
      {SHARED_OPTIONS, &opt_work_task, &opt_work_try, &opt_work_model_for, &opt_work_rules_hash},
      "run agents unattended until the plan is finished",
@@ -304,7 +304,7 @@ const struct cli_command cli_work_commands[] = {
       {"strata run claude --try", "learn whether the run would work"},
       {"strata run claude --dry-run", "see the command and the first prompt"},
       {"strata run -- ./solve.sh", "any other command"}},
-     cmd_work, CLI_PASSES_ON | CLI_AWAITS_WORK},
+     cmd_work, CLI_COLLECTS | CLI_PASSES_ON | CLI_AWAITS_WORK},
     {0},
 };
 /* clang-format on */

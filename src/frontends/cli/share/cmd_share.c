@@ -11,6 +11,7 @@
 #include "base/git/git_layout.h"
 #include "base/os/trace.h"
 #include "frontends/cli/common/client_paths.h"
+#include "frontends/cli/common/secret_review.h"
 #include "frontends/cli/common/service_check.h"
 #include "frontends/cli/files/git_records_setup.h"
 
@@ -575,6 +576,9 @@ static int look_and_share(struct share *sh)
     for (size_t i = 0; i < json_array_size(sh->warnings); i++)
         cli_warn(c, "%s", json_string_value(json_array_get(sh->warnings, i)));
     warn_if_public(sh);
+    status = sh->is_nested ? 0 : cli_review_secrets(c, sh->root, true);
+    if (status != 0)
+        return status;
     if (is_dry_run && c->json)
         return put_json(sh, steps, NULL);
     if (is_dry_run)

@@ -34,8 +34,6 @@ encrypt() { # encrypt REPOSITORY PATTERN...
     syncs a
     hub_has hidden-diagnosis
     run ! hub_has hidden-salary
-    try 0 -C a status --json
-    json 'all(.data.warnings[]; .kind != "plain_text")'
 }
 
 @test "a filter counts by its name or its command, wherever Git finds the attribute" {
@@ -132,24 +130,24 @@ encrypt() { # encrypt REPOSITORY PATTERN...
     hub_has hidden-note
 }
 
-@test "a file that was shared before Git encrypted it goes on syncing, and status warns until it is named" {
+@test "a file that was shared before Git encrypted it is on hold until it is named" {
     put a/MEMORY.md '- one'
+    put a/named.md '- one'
     create
-    encrypt a '*.md'
-    cp a/.gitattributes b
-    echo '- two' >>a/MEMORY.md
-    put a/later.md hidden-note
-    syncs a
     join
-    same "$(cat b/*.md)" $'- one\n- two'
-    run ! hub_has hidden-note
-    try 0 -C a status
-    has "$output" "Git encrypts MEMORY.md, but Strata shares the plain text"
+    try 0 -C a track named.md
+    encrypt a '*.md'
+    echo '- hidden-two' | tee -a a/MEMORY.md >>a/named.md
+    put a/later.md hidden-note
+    syncs a b
+    run ! hub_has hidden-
+    try 0 -C a pending
+    has "$output" "Git now encrypts it"
 
     try 0 -C a track MEMORY.md
-    echo '- three' >>b/MEMORY.md
-    syncs b a
-    same "$(cat a/MEMORY.md)" $'- one\n- two\n- three'
-    try 0 -C a status --json
-    json 'all(.data.warnings[]; .kind != "plain_text")'
+    echo '- three' >>a/MEMORY.md
+    person 0 -C a track --allow-secret named.md
+    syncs a b
+    same "$(cat b/MEMORY.md)" $'- one\n- hidden-two\n- three'
+    same "$(cat b/named.md)" $'- one\n- hidden-two'
 }

@@ -1,3 +1,4 @@
+command_tests += {'record-screen': files('record_screen.bats')}
 command_tests += {'storage-fields': files('storage_fields.bats')}
 command_tests += {'archive': files('archive.bats')}
 command_tests += {'backup': files('backup.bats')}
