@@ -8,7 +8,7 @@
 
 #include <stdlib.h>
 
-#define SECRET "Zq7xK9mWp2Lr5Tv8Bn3c"
+#define SECRET "Zq7xK9mabc123Tv8Bn3c"
 #define FIND   "\"$STRATA_FIND_SECRET\" " SECRET
 
 /* Returns the answer, or a negative code. */

@@ -64,7 +64,7 @@ is_in_no_record() {
     put a/QUEUE.md '- [ ] first'
     on a view add queue --adopt
     on a track ./ --all
-    on a add "revoke $TOKEN"
+    person 0 -C a add "revoke $TOKEN" --allow-secret
     grep revoke a/QUEUE.md >a/done.md
     same "$(problems a)" ""
 }

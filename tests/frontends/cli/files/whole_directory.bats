@@ -356,7 +356,7 @@ is_in_no_record() {
     on a view add queue --adopt
     on a track ./ --all
     on b track notes/
-    on a add "revoke ${TOKEN/ghp/gho}"
+    person 0 -C a add "revoke ${TOKEN/ghp/gho}" --allow-secret
     echo '- [ ] test' >>a/QUEUE.md
     same "$(problems a)" ""
 

@@ -7,7 +7,7 @@ from pathlib import Path
 from clusters import PATIENT, await_fact, await_plain_copy, boot, cluster_of, done, join, run
 from machines import Machine, Site, wait_for
 
-SECRET = "Zq7xK9mWp2Lr5Tv8Bn3c"
+SECRET = "Zq7xK9mabc123Tv8Bn3c"
 LOGIN = ("once", "--key", "login", "--", "echo", SECRET)
 
 

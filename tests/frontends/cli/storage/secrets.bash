@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # secrets.bash - what the tests of redaction share.
 
-SECRET=Zq7xK9mWp2Lr5Tv8Bn3c
+# The screen lets this one pass, so it reaches the records.
+SECRET=Zq7xK9mabc123Tv8Bn3c
 
 setup() {
     program_alone
