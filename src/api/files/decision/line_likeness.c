@@ -27,7 +27,7 @@ static bool starts_like(struct st_str text, const char *pattern)
     return true;
 }
 
-struct st_str st_line_time(struct st_str line)
+static struct st_str first_time(struct st_str line)
 {
     static const char *const patterns[] = {"00:00:00", "0:00:00", "00:00", "0:00"};
     for (; line.n > 0; line = st_text_from(line, 1))
@@ -43,6 +43,14 @@ static struct st_str first_date(struct st_str text)
     while (text.n > 0 && !starts_like(text, pattern))
         text = st_text_from(text, 1);
     return st_take_front(&text, text.n > 0 ? strlen(pattern) : 0);
+}
+
+struct st_str st_line_time(struct st_str line)
+{
+    struct st_str date = first_date(line), time = first_time(line);
+    if (date.n == 0 || time.n == 0)
+        return date.n > 0 ? date : time;
+    return date.p < time.p ? st_text_through(date, time) : st_text_through(time, date);
 }
 
 bool st_name_has_date(const char *path)
@@ -176,8 +184,7 @@ enum st_line_likeness st_line_likeness(enum st_format format, struct st_str old,
 
     /* The entries of a log resemble each other. The dates and times in front tell them apart. */
     struct st_str number = leading_number(old), new_number = leading_number(new);
-    if (!st_str_equal(first_date(number), first_date(new_number)) ||
-        !st_str_equal(st_line_time(number), st_line_time(new_number)))
+    if (!st_str_equal(st_line_time(number), st_line_time(new_number)))
         return ST_LINES_DIFFER;
 
     if (st_str_equal(number, new_number)) {

@@ -21,7 +21,7 @@ void st_line_add_shape(struct st_str line, struct st_buf *out);
 
 /* The start of the line, up to its first colon that ends a word or a key of JSON. Empty: there is none. */
 struct st_str st_line_label(struct st_str line);
-/* The first time of day in the line. Empty: there is none. */
+/* The first date and time of day in the line, or the one that it has. Empty: there is none. */
 struct st_str st_line_time(struct st_str line);
 /* Whether two writers may each begin a file of this name, as they do a daily note. */
 bool st_name_has_date(const char *path);
