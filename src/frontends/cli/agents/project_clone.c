@@ -192,6 +192,10 @@ static bool extend_stored_rules(struct cli *c, const struct clone *clone, bool *
     size_t stored_size = rules.n;
     struct project project = clone->project;
     project.path = clone->top;
+    if (project.why_local ==
+        clone->doubt) /* the rules concern the clone, whatever its folder has */
+        project.name = clone->name;
+
     bool is_local_clone = project.name != NULL && project.name[0] == '+';
     if (project.name != NULL && (stored_size > 0 || is_local_clone))
         (void)projects_extend_rules(c, clone->root, &project, NULL, &rules);

@@ -69,6 +69,7 @@ struct evidence_search {
     struct cli *c;
     const struct clone *clone;
     struct st_file_info project; /* of its folder, which may be older than its repository */
+    struct st_file_info state;
     const char *rival;
     bool has_earlier_session;
 };
@@ -89,6 +90,13 @@ static int read_session(void *arg, const char *name)
     return search->rival != NULL;
 }
 
+static int is_older_than_setup(void *arg, const char *name)
+{
+    const struct evidence_search *search = arg;
+    struct st_pathname note = st_path_in(search->clone->project.memory, "%s", name);
+    return (uint64_t)st_file_mtime_ns(note.text) < search->state.birth_ns;
+}
+
 static const char *find_doubt_without_note(struct evidence_search *search)
 {
     const struct clone *clone = search->clone;
@@ -101,7 +109,15 @@ static const char *find_doubt_without_note(struct evidence_search *search)
     struct st_pathname sessions = st_path_in(clone->root, "projects/%s", clone->slug);
     if (st_env_posix()->list(NULL, sessions.text, read_session, search) > 0)
         return cli_format(search->c, MIXED, search->rival);
-    return search->has_earlier_session ? EARLIER : "";
+    if (search->has_earlier_session)
+        return EARLIER;
+
+    /* Claude Code deletes old transcripts. But a note from before the setup is not that of a project from after it. */
+    (void)st_env_posix()->stat(NULL, st_path_in(clone->root, ".git/strata").text, &search->state);
+    bool has_earlier_note =
+        search->state.birth_ns < search->project.birth_ns &&
+        st_env_posix()->list(NULL, clone->project.memory, is_older_than_setup, search) > 0;
+    return has_earlier_note ? EARLIER : "";
 }
 
 const char *clone_find_doubt(struct cli *c, const struct clone *clone)

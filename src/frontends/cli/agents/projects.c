@@ -22,7 +22,8 @@ static void show(struct project_survey *y, const char *slug, struct project p)
                                      st_memory_folder_is_mirror(y->root, slug, p.name));
     if (p.path == NULL && !p.is_linked) {
         p.name = NULL;
-        p.why_local = "its project was not found; start Claude Code there once";
+        p.why_local =
+            "its project was not found; start Claude Code there once, or except this folder";
     }
     if (y->visit != NULL && (p.path != NULL || p.has_memory))
         y->visit(y->arg, &p);

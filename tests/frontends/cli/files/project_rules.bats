@@ -375,13 +375,16 @@ is_quiet() { # is_quiet MACHINE
     run ! hub_has diary
 }
 
-@test "the preview says how to keep the memory of a deleted clone from the next project at its path" {
+@test "the memory of a clone that was deleted before the setup stays from the next project at its path" {
     present a api "$CORP/api" okapi
-    rm -rf a/api
+    present a web "$CORP/web" okapi
+    rm -rf a/api a/web
     at a try 0 share --clients hub --dry-run
     has "$output" 'except this folder'
     share_clients a --except "$(memory_of a api)"
     later a api "$OWN/api" okapi
+    later a web "$OWN/web" okapi
     sync_homes a
     run ! hub_has okapi
+    has "$(items_of a)" 'a-web/memory/: may have the memory of another project'
 }
