@@ -125,6 +125,8 @@ static int sync_whole(strata *s, const strata_sync_options *options, strata_sync
                       struct st_ledger_sync *ledger)
 {
     bool sends = ST_HAS(options, arg) && !options->take_only && !options->dry_run;
+    if (sends && !s->is_nested)
+        st_dead_holders_settle(s);
     if (sends && st_log_is_ephemeral(&s->log) && !s->is_nested)
         return st_sync_ephemeral(s, options, out, ledger);
 

@@ -9,8 +9,10 @@ So a holder counts as having released only if the ledger says so too.
 
 import re
 from dataclasses import replace
+from functools import partial
 from typing import Callable
 
+import counted_numbers
 from caller import TOO_SLOW, Caller
 from journal import TAG, numbers_in, say, tag
 from locked_rules import History, Holding, faults_at_rest, overruled_files
@@ -19,7 +21,8 @@ from world import Copy, World
 
 LOCK = "locked-files"
 FOLDER = "locked"
-PATHS = COUNTER, LIST = f"{FOLDER}/counter.txt", f"{FOLDER}/list.md"
+COUNTER, LIST = f"{FOLDER}/counter.txt", f"{FOLDER}/list.md"
+PATHS = COUNTER, LIST, counted_numbers.PATH
 FLAG, SETTINGS, OUTBOX = f"{FOLDER}/flag.txt", f"{FOLDER}/settings.txt", f"{FOLDER}/outbox"
 WARNING = "did not follow"
 HANDOVERS_MIN = 3  # for each whole round
@@ -55,6 +58,7 @@ REPORT = re.compile(rf"token (\d+) read (\d+) from {TAG} and (.*) end\n", re.S)
 def create(copy: Copy) -> None:
     (copy.root / FOLDER).mkdir()
     (copy.root / COUNTER).write_text(f"0 {tag(0)}\n")
+    (copy.root / counted_numbers.PATH).write_text("0\n")
     (copy.root / LIST).write_text("# Holders\n")
     (copy.root / FLAG).write_text("off\n")
     (copy.root / SETTINGS).write_text("stable\n")
@@ -70,9 +74,10 @@ class LockedFiles:
         self.holdings: list[Holding] = []  # of this round; `released` is still the holder's belief
         self._released: set[int] = set()  # in all rounds
         self._handovers_min = 0
+        self.numbers = counted_numbers.CountedNumbers(world, lease_s, pause_s)
 
-    def actor(self, copy: Copy, seed: float) -> Callable[[], None]:
-        return Holder(self, copy, seed).work
+    def actors(self, copy: Copy, seed: float) -> list[Callable[[], None]]:
+        return [Holder(self, copy, seed).work, partial(self.numbers.work, copy, seed + 1)]
 
     def await_handovers(self) -> None:
         """While the actors work. It waits for a spare one, because the ledger may deny a release."""
@@ -102,6 +107,7 @@ class LockedFiles:
             f"warned releases {sum(one.release_warned for one in holdings)}, excused numbers {verdict.excused}"
         )
         self.holdings, self._handovers_min = [], 0
+        self.numbers.check()
 
 
 class Holder(Caller):

@@ -67,6 +67,8 @@ int file_case_describe(strata *s, struct found_case *c);
 /* Leaves out the files that have an `unshared` item among `other_items`. */
 int unreceived_cases_find(struct case_search *all, json_t *other_items);
 int unreceived_case_describe(struct found_case *c);
+int outdated_cases_find(struct case_search *all);
+int outdated_case_describe(struct found_case *c);
 
 int deletion_cases_find(struct case_search *all);
 int deletion_case_describe(strata *s, struct found_case *c);

@@ -342,6 +342,8 @@ int file_cases_find(struct case_search *all)
     int code = st_problem_file_each(all->s, collect, items);
     if (code == STRATA_OK)
         code = unreceived_cases_find(all, items);
+    if (code == STRATA_OK)
+        code = outdated_cases_find(all);
     if (code == STRATA_OK && json_object_size(items) > 1)
         code = note_all_holds(all->s, items);
     for (void *at = json_object_iter(items); at != NULL && code == STRATA_OK;
@@ -407,6 +409,8 @@ int file_case_describe(strata *s, struct found_case *c)
 {
     if (strcmp(out_json_get(c->evidence, "problem"), "unreceived") == 0)
         return unreceived_case_describe(c);
+    if (strcmp(out_json_get(c->evidence, "problem"), "outdated") == 0)
+        return outdated_case_describe(c);
 
     const struct file_wording *wording = wording_of(c->evidence);
     case_show(c, "reason", out_json_get(c->evidence, "reason"));

@@ -5,10 +5,16 @@
 #include "api/coordination/ledger_access.h"
 
 #include "api/coordination/lock_order.h"
+#include "api/internal/front_files.h"
 #include "api/internal/ledger_home.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/param.h>
+
+/* Between two looks at an outdated file. On a Git remote, each look is a fetch. */
+#define FILES_PAUSE_MS        250
+#define FILES_PAUSE_REMOTE_MS 2000
 
 /* Borrows the strings of the lease. */
 static strata_lock lock_of(strata *s, const struct st_lease *from)
@@ -87,10 +93,9 @@ static int timed_out(strata *s, const strata_lock *l, uint64_t machine)
     return ST_TIMEOUT;
 }
 
-int strata_lock_acquire(strata *s, const char *name, uint64_t ttl_ms, uint64_t wait_ms,
-                        uint64_t run, strata_lock *out)
+static int await_lock(strata *s, const char *name, uint64_t ttl_ms, uint64_t wait_ms, uint64_t run,
+                      strata_lock *out)
 {
-    ST_ENTER(s);
     const struct st_env *env = s->log.env;
     struct st_lease lease = {.name = st_str_of(name)}; /* usually it is free */
     bool got = false;
@@ -132,6 +137,37 @@ int strata_lock_acquire(strata *s, const char *name, uint64_t ttl_ms, uint64_t w
         return st_lib_no_memory(s);
     *out = lock_of(s, &lease);
     return got ? STRATA_OK : timed_out(s, out, lease.machine);
+}
+
+bool st_grant_await_files(strata *s, uint64_t until_ms)
+{
+    if (s == NULL || !s->has_outdated_file)
+        return false;
+
+    const struct st_env *env = s->log.env;
+    uint64_t now_ms = env->boot_ns(env->ctx) / ST_NS_PER_MS;
+    s->has_outdated_file = false;
+    if (now_ms >= until_ms)
+        return false;
+
+    uint64_t pause_ms = st_lib_is_slow(s) ? FILES_PAUSE_REMOTE_MS : FILES_PAUSE_MS;
+    env->sleep_ns(env->ctx, MIN(pause_ms, until_ms - now_ms) * ST_NS_PER_MS);
+    return true;
+}
+
+int strata_lock_acquire(strata *s, const char *name, uint64_t ttl_ms, uint64_t wait_ms,
+                        uint64_t run, strata_lock *out)
+{
+    ST_ENTER(s);
+    const struct st_env *env = s->log.env;
+    uint64_t until_ms = env->boot_ns(env->ctx) / ST_NS_PER_MS + MIN(wait_ms, ST_TERM_MS_MAX);
+    s->has_outdated_file = false;
+    int code = await_lock(s, name, ttl_ms, wait_ms, run, out);
+    while (code != STRATA_OK && st_grant_await_files(s, until_ms)) {
+        uint64_t now_ms = env->boot_ns(env->ctx) / ST_NS_PER_MS;
+        code = await_lock(s, name, ttl_ms, until_ms - MIN(until_ms, now_ms), run, out);
+    }
+    return code;
 }
 
 static int lock_command(strata *s, enum st_command_kind kind, const char *name, uint64_t token,

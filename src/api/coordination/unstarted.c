@@ -21,7 +21,7 @@ bool st_unstarted_may_free(const struct st_head *h, const struct st_operation *o
 }
 
 struct freeing {
-    uint64_t run;
+    uint64_t run, token; /* of the grant; one of them is 0 */
     struct st_head head;
     char key[ST_KEY_SIZE_MAX];
     struct st_command entry[2];
@@ -31,7 +31,8 @@ struct freeing {
 static enum st_code match_run(void *arg, const struct st_operation *o)
 {
     struct freeing *f = arg;
-    if (o->run != f->run || o->key.n > sizeof f->key || !st_unstarted_may_free(&f->head, o))
+    bool is_wanted = f->run != 0 ? o->run == f->run : o->token == f->token;
+    if (!is_wanted || o->key.n > sizeof f->key || !st_unstarted_may_free(&f->head, o))
         return ST_OK;
 
     memcpy(f->key, o->key.p, o->key.n);
@@ -55,10 +56,10 @@ static enum st_code find_grant(void *arg, struct st_rules *rules, bool *holds)
 }
 
 /* One entry has both commands, so that no caller sees a doubt between them. */
-static bool free_key(strata *s, uint64_t run)
+static bool free_key(strata *s, uint64_t run, uint64_t token)
 {
     struct st_ledger_result results[2];
-    struct freeing f = {.run = run};
+    struct freeing f = {.run = run, .token = token};
     f.entry[0] = (struct st_command){.kind = ST_CMD_LAPSE};
     f.entry[1] = (struct st_command){
         .kind = ST_CMD_SETTLE,
@@ -74,7 +75,13 @@ static bool free_key(strata *s, uint64_t run)
 
     /* The grant may not be here yet, or may still be under way. */
     return st_ledger_barrier(s->ledger) == ST_OK &&
-           st_ledger_submit_all_if(s->ledger, find_grant, &f, f.entry, 2, results) == ST_OK;
+           st_ledger_submit_all_if(s->ledger, find_grant, &f, f.entry, 2, results) == ST_OK &&
+           (run != 0 || f.is_found);
+}
+
+bool st_unstarted_free(strata *s, uint64_t token)
+{
+    return free_key(s, 0, token);
 }
 
 enum st_unstarted_outcome st_unstarted_send(strata *s)
@@ -85,7 +92,7 @@ enum st_unstarted_outcome st_unstarted_send(strata *s)
 
     ST_TRACE("once: an attempt gave up before it started its command, so its grant is ended");
     struct st_untagged untagged = st_untagged_begin(s);
-    while (run != 0 && free_key(s, run) && st_ledger_unstarted_forget(s->ledger, run))
+    while (run != 0 && free_key(s, run, 0) && st_ledger_unstarted_forget(s->ledger, run))
         run = st_ledger_unstarted_find(s->ledger);
     st_untagged_end(&untagged);
     return run == 0 ? ST_UNSTARTED_SENT : ST_UNSTARTED_LEFT;

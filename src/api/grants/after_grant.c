@@ -29,9 +29,9 @@
 /* --- the records ------------------------------------------------------------------------------ */
 
 /* After an error, the update of the files says what is wrong. */
-static bool is_awaited(strata *s, struct st_dot record)
+bool st_record_is_awaited(strata *s, struct st_dot record)
 {
-    if (st_lib_begin(s) != STRATA_OK)
+    if (record.writer.replica == s->log.identity.replica || st_lib_begin(s) != STRATA_OK)
         return false;
 
     const struct st_state *state;
@@ -43,6 +43,16 @@ static bool is_awaited(strata *s, struct st_dot record)
     bool may_come = is_missing && !st_replica_is_gone(s, record.writer.replica);
     st_lib_end(s);
     return may_come;
+}
+
+bool st_replica_has_gone(strata *s, uint64_t replica)
+{
+    if (st_lib_begin(s) != STRATA_OK)
+        return false;
+
+    bool has_gone = st_replica_is_gone(s, replica);
+    st_lib_end(s);
+    return has_gone;
 }
 
 static struct st_pathname missed_path(const strata *s, struct st_dot record)
@@ -86,19 +96,22 @@ static void warn_of_missed(struct st_grant_step *step, struct st_dot record)
 static void await_record(struct st_grant_step *step, struct st_dot record, uint64_t until_ms)
 {
     strata *s = step->s;
-    if (record.writer.replica == s->log.identity.replica || !is_awaited(s, record))
+    if (!st_record_is_awaited(s, record) || was_missed(s, record))
         return;
 
-    if (!was_missed(s, record)) {
-        ST_TRACE("grant: a release has named a record that is not here");
-        while (st_clock_ms(ST_CLOCK_AWAKE) < until_ms) {
-            st_sleep_ms(LOOK_MS);
-            if (!is_awaited(s, record))
-                return;
-        }
-        note_missed(s, record);
+    ST_TRACE("grant: a release has named a record that is not here");
+    while (st_clock_ms(ST_CLOCK_AWAKE) < until_ms) {
+        st_sleep_ms(LOOK_MS);
+        if (!st_record_is_awaited(s, record))
+            return;
     }
-    warn_of_missed(step, record);
+    note_missed(s, record);
+}
+
+static struct st_dot named_record(const struct st_grant_step *step, size_t index)
+{
+    return (struct st_dot){step->records.entries[index].writer,
+                           step->records.entries[index].counter};
 }
 
 /* Only a cluster brings records by itself. From a Git remote, they have come with the grant, or not at all. */
@@ -108,37 +121,38 @@ static void await_records(struct st_grant_step *step, uint64_t lease_ms)
     if (!st_ledger_is_shared(ledger) || st_ledger_peek(ledger) != ST_OK)
         return;
 
-    ST_AUTO(st_vector_release) struct st_vector named = {.alloc = step->s->log.alloc};
-    (void)st_released_records_read(ledger, &named);
+    (void)st_released_records_read(ledger, &step->records);
     st_ledger_end(ledger);
 
     uint64_t wait_ms = st_ledger_traits(ledger).has_service ? step->s->log.wait_ms : 0;
     if (lease_ms != 0)
         wait_ms = MIN(wait_ms, lease_ms / WAITS_IN_LEASE);
     uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + wait_ms;
-    for (size_t i = 0; i < named.count; i++)
-        await_record(step, (struct st_dot){named.entries[i].writer, named.entries[i].counter},
-                     until_ms);
+    for (size_t i = 0; i < step->records.count; i++)
+        await_record(step, named_record(step, i), until_ms);
 }
 
 /* --- the files -------------------------------------------------------------------------------- */
 
 struct lacking_files {
     strata *s;
+    const char *grant;
     struct st_file_warning warning;
 };
 
-static void add_stuck_elsewhere(void *arg, struct st_str path, struct st_str reason,
-                                uint64_t replica)
+static void add_stuck_elsewhere(void *arg, const struct st_stuck_file *file)
 {
     struct lacking_files *lacking = arg;
-    if (st_replica_is_gone(lacking->s, replica))
+    bool concerns_grant = !file->is_own && st_str_equal(file->grant, st_str_of(lacking->grant));
+    if (!concerns_grant || st_replica_has_gone(lacking->s, file->replica) ||
+        st_own_copy_is_merged(lacking->s, file))
         return;
 
     char detail[ST_NAME_SIZE_MAX + 1];
-    st_format_whole(detail, sizeof detail, "on %s: %.*s", st_lib_replica_name(lacking->s, replica),
-                    (int)reason.n, reason.p);
-    st_file_warning_add(&lacking->warning, path, detail);
+    st_format_whole(detail, sizeof detail, "on %s: %.*s",
+                    st_lib_replica_name(lacking->s, file->replica), (int)file->reason.n,
+                    file->reason.p);
+    st_file_warning_add(&lacking->warning, file->path, detail);
 }
 
 static void add_here(void *arg, const char *path, const char *reason)
@@ -174,16 +188,17 @@ static void add_stuck_here(struct lacking_files *lacking)
     st_lib_end(s);
 }
 
-static void write_files(struct st_grant_step *step)
+void st_grant_warn_of_files(struct st_grant_step *step)
 {
     strata *s = step->s;
-    if (strata_files_update(s, STRATA_FILES_NO_SCAN | ST_FILES_AWAIT_LOCK, NULL) != STRATA_OK)
-        st_file_warning_of_failure(step->caller, s->error.message);
-    if (s->files == NULL)
-        return;
+    for (size_t i = 0; i < step->records.count; i++)
+        if (st_record_is_awaited(s, named_record(step, i)))
+            warn_of_missed(step, named_record(step, i));
+    if (step->update_error.code != STRATA_OK)
+        st_file_warning_of_failure(step->caller, step->update_error.message);
 
-    struct lacking_files lacking = {.s = s};
-    (void)st_stuck_files_each_of_others(s, step->grant, add_stuck_elsewhere, &lacking);
+    struct lacking_files lacking = {.s = s, .grant = step->grant};
+    (void)st_stuck_file_each(s, add_stuck_elsewhere, &lacking);
     add_stuck_here(&lacking);
     st_unreceived_each(s, add_unreceived, &lacking);
     if (step->is_turn)
@@ -195,5 +210,6 @@ static void write_files(struct st_grant_step *step)
 void st_grant_bring_files(struct st_grant_step *step, uint64_t lease_ms)
 {
     await_records(step, lease_ms);
-    write_files(step);
+    int code = strata_files_update(step->s, STRATA_FILES_NO_SCAN | ST_FILES_AWAIT_LOCK, NULL);
+    step->update_error = code != STRATA_OK ? step->s->error : (strata_error){0};
 }

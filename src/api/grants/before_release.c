@@ -2,9 +2,11 @@
 #include "api/grants/before_release.h"
 
 #include "api/files/commands/differences.h"
+#include "api/files/list/entry_state.h"
 #include "api/files/recording/appending.h"
 #include "api/files/rules/stuck_files.h"
 #include "api/files/update/files_update.h"
+#include "api/grants/dependencies.h"
 #include "api/grants/file_warning.h"
 #include "api/grants/local_changes.h"
 #include "api/grants/own_copies.h"
@@ -39,13 +41,45 @@ struct staying_files {
     bool failed;
 };
 
+static void add_changed(struct st_grant_step *step, const char *path)
+{
+    const struct st_file_entry *e = st_files_entry(step->s, path);
+    bool may_be_named = e == NULL || !st_entry_has_private_name(e);
+    if (may_be_named && st_name_check(st_str_of(path)) == ST_OK)
+        st_buf_add_item(&step->changed, st_str_of(path));
+}
+
+/* A file's time also changes when an edit arrives. So the latest edit must be this replica's. */
+static void add_recorded(struct st_grant_step *step, uint64_t granted_ms)
+{
+    strata *s = step->s;
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        if (e->kind != ST_ENTRY_FILE || !st_stamp_changed_since(&e->stamp, granted_ms))
+            continue;
+
+        struct st_edit_origin latest = st_file_latest_edit(s, e->path);
+        if (latest.id.dot.writer.replica == s->log.identity.replica && latest.time_ms > granted_ms)
+            add_changed(step, e->path);
+    }
+
+    struct st_file_stamp stamp;
+    bool is_missing = st_files_stamp(s, step->named, &stamp) == ST_TYPE_MISSING;
+    if (is_missing && st_file_latest_edit(s, step->named).time_ms != 0)
+        add_changed(step, step->named);
+}
+
 static void add_staying(void *arg, const char *path, const char *reason)
 {
     struct staying_files *files = arg;
     struct st_grant_step *step = files->step;
     ST_TRACE("grant: %s cannot follow the release", path);
     st_file_warning_add(&files->warning, st_str_of(path), reason);
-    files->failed |= !st_stuck_files_collect(step->s, path, reason, step->grant, &files->members);
+    bool is_needed = step->has_run && st_next_grant_needs(step, path);
+    if (step->has_run)
+        add_changed(step, path);
+    files->failed |=
+        !st_stuck_files_collect(step->s, path, reason, step->grant, is_needed, &files->members);
 }
 
 static void add_unrecorded(struct staying_files *files)
@@ -64,7 +98,10 @@ static void add_stuck(struct staying_files *files, uint64_t granted_ms)
     const struct st_file_list *r = &s->files->registry;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
         const char *why = st_entry_why_stuck(e);
-        if (why != NULL && has_changed_since(s, e, granted_ms))
+
+        /* This holder has used the text here, which an earlier one may have left without a release. */
+        bool was_used = files->step->has_run && strcmp(e->path, files->step->named) == 0;
+        if (why != NULL && (was_used || has_changed_since(s, e, granted_ms)))
             add_staying(files, e->path, why);
     }
 }
@@ -96,17 +133,18 @@ void st_release_record_edits(struct st_grant_step *step, uint64_t granted_ms)
 
     if (strata_files_update(s, STRATA_FILES_EDITS | ST_FILES_AWAIT_LOCK, NULL) != STRATA_OK)
         add_unrecorded(&files);
+    else if (step->has_run)
+        add_recorded(step, granted_ms);
     add_stuck(&files, granted_ms);
 
     /* A task's changes in its worktree are meant to travel by commit. */
     if (step->is_turn)
-        st_own_copies_each_changed(s, granted_ms, add_staying, &files);
+        st_own_copies_each_changed(s, granted_ms, step->named, add_staying, &files);
 
     int code = files.failed ? st_lib_no_memory(s) : STRATA_OK;
 
-    /* A job has ended with its files. This holder was warned, and has gone on without them, so the next one may too. */
-    if (code == STRATA_OK && step->is_turn && !step->caller->has_strict_files)
-        code = st_stuck_files_collect_of_jobs(s, step->grant, &files.members);
+    if (code == STRATA_OK && step->has_run)
+        code = st_stuck_files_collect_passed(s, step->grant, &files.members);
     if (code == STRATA_OK && files.members.count > 0)
         code = st_files_write(s, &files.members);
     if (code != STRATA_OK)
@@ -114,7 +152,7 @@ void st_release_record_edits(struct st_grant_step *step, uint64_t granted_ms)
                       s->error.message);
     st_file_ops_release(&files.members);
     st_file_warning_give(&files.warning, step->caller, LEAD,
-                         "the next holder may lack these changes, and is warned");
+                         "the next holder is warned, or is refused if it depends on them");
 
     /* With a local ledger, the next holder is on this machine. */
     if (step->is_turn && granted_ms != 0 && st_ledger_is_shared(step->caller->ledger))
@@ -207,6 +245,6 @@ void st_release_warn_of_unsent(struct st_grant_step *step, struct st_dot record)
     }
     st_lib_end(s);
     st_file_warning_give(&warning, step->caller, LEAD,
-                         "the remote has not taken them, and the next holder is warned; `strata "
-                         "sync` sends them, or says why not");
+                         "the remote has not taken them, and the next holder is warned or refused; "
+                         "`strata sync` sends them, or says why not");
 }

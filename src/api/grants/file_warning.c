@@ -7,6 +7,7 @@
 
 void st_file_warning_add(struct st_file_warning *w, struct st_str path, const char *detail)
 {
+    /* The first name always fits, however long it is. */
     char item[sizeof w->names];
     if (detail[0] != '\0')
         st_format_whole(item, sizeof item, SEPARATOR "%.*s (%s)", (int)path.n, path.p, detail);
@@ -23,10 +24,15 @@ void st_file_warning_add(struct st_file_warning *w, struct st_str path, const ch
         w->unnamed_count++;
 }
 
+bool st_file_warning_is_empty(const struct st_file_warning *w)
+{
+    return w->names[0] == '\0';
+}
+
 void st_file_warning_give(const struct st_file_warning *w, strata *s, const char *lead,
                           const char *consequence)
 {
-    if (w->names[0] == '\0')
+    if (st_file_warning_is_empty(w))
         return;
 
     char more[32] = "", text[sizeof s->notices[0]];

@@ -12,6 +12,7 @@ struct st_file_warning {
 
 /* Adds "PATH (DETAIL)", unless the warning has that already. The detail may be empty. */
 void st_file_warning_add(struct st_file_warning *w, struct st_str path, const char *detail);
+bool st_file_warning_is_empty(const struct st_file_warning *w);
 /* If it names a file, gives the warning "LEAD: FILES; CONSEQUENCE". */
 void st_file_warning_give(const struct st_file_warning *w, strata *s, const char *lead,
                           const char *consequence);

@@ -7,16 +7,22 @@
  *   before a release   the edits are recorded, and the entry names the last record (before_release.c)
  *   after a grant      the named records are awaited, and the files are written (after_grant.c)
  *
- * If a file cannot follow, the grant or release stands, and both sides get a warning.
+ * If a lock or key depends on a file (dependencies.c) that has not followed (outdated_files.c), its grant is given
+ * back at once. For any other file, the grant stands with a warning. A release always stands.
  *
  * The caller of st_lib_submit() has borrowed from its handle. So all work is done with a second one.
  */
 #include "api/coordination/releases.h"
+#include "api/coordination/unstarted.h"
 #include "api/files/list/grant_marks.h"
 #include "api/files/list/worktree.h"
 #include "api/grants/after_grant.h"
 #include "api/grants/before_release.h"
+#include "api/grants/dependencies.h"
 #include "api/grants/file_warning.h"
+#include "api/grants/local_changes.h"
+#include "api/grants/outdated_files.h"
+#include "api/grants/redirections.h"
 #include "api/grants/withheld_texts.h"
 #include "api/internal/file_history.h"
 #include "api/internal/public_remote.h"
@@ -30,11 +36,11 @@
 /* --- commands --------------------------------------------------------------------------------- */
 
 /* With a token, these commands only renew. */
-static bool is_grant(const struct st_command *c, const struct st_ledger_result *result)
+static bool asks_for_grant(const struct st_command *c)
 {
     bool acquires = c->kind == ST_CMD_LEASE_ACQUIRE && c->lease != ST_LEASE_AGENT;
     bool asks = acquires || c->kind == ST_CMD_RESERVE || c->kind == ST_CMD_GRANT;
-    return asks && c->token == 0 && result->verdict == ST_VERDICT_DONE;
+    return asks && c->token == 0;
 }
 
 /* The holders of a lock or key take turns at the same files. Strata's own locks guard no file. */
@@ -64,7 +70,8 @@ static void name_grant(struct st_grant_step *step, const struct st_command *c)
 /* False: there are no files to care for. Otherwise call step_end(). */
 static bool step_begin(struct st_grant_step *step, strata *caller, const struct st_command *c)
 {
-    *step = (struct st_grant_step){.caller = caller};
+    *step = (struct st_grant_step){
+        .caller = caller, .records = {.alloc = caller->log.alloc}, .changed = st_buf_new()};
     if (!st_files_are_tracked(caller) || !st_files_find(caller))
         return false;
 
@@ -88,6 +95,15 @@ static bool step_begin(struct st_grant_step *step, strata *caller, const struct 
     step->s->releasing = caller->releasing; /* a job pushes its edits by themselves */
     name_grant(step, c);
     step->is_turn = is_turn(c);
+    if (!st_files_find(step->s)) {
+        step->s->agent[0] = '\0';
+        strata_close(step->s);
+        return false;
+    }
+    if (step->is_turn) {
+        st_grant_history_read(step);
+        st_input_find(step);
+    }
     return true;
 }
 
@@ -97,28 +113,48 @@ static void step_end(struct st_grant_step *step)
         st_lib_notice(step->caller, "%s", notice);
     step->s->agent[0] = '\0';
     strata_close(step->s);
+    st_vector_release(&step->records);
+    st_buf_release(&step->history.note);
+    st_buf_release(&step->changed);
+}
+
+/* The engine judges an entry by its last command, so the notes come first. Counter 0, and an empty text: none. */
+static int submit_with_notes(const struct st_grant_step *step, struct st_dot record,
+                             struct st_str files, struct st_command *commands, size_t count,
+                             struct st_ledger_result *results)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    struct st_request entry = {.count = 0};
+    if (record.counter != 0 && count < ST_REQUEST_COMMANDS_MAX)
+        st_request_add(&entry, st_released_record_command(record, &text));
+    if (files.n > 0 && entry.count + count < ST_REQUEST_COMMANDS_MAX)
+        st_request_add(&entry, st_grant_files_command(st_str_of(step->series), files));
+
+    size_t note_count = entry.count;
+    if (note_count == 0)
+        return st_lib_submit_plain(step->caller, commands, count, results);
+
+    for (size_t i = 0; i < count; i++)
+        st_request_add(&entry, commands[i]);
+    int code = st_lib_submit_plain(step->caller, entry.commands, entry.count, entry.results);
+    memcpy(results, entry.results + note_count, count * sizeof *results);
+    return code;
 }
 
 /* --- releases --------------------------------------------------------------------------------- */
 
-/* The engine judges an entry by its last command, so the note comes first. */
-static int submit_naming(strata *s, struct st_dot record, struct st_command *commands, size_t count,
-                         struct st_ledger_result *results)
+/* The mark of a grant ends after a day. Then only the ledger knows whose lock it is. */
+static bool is_own_lock(strata *s, const struct st_command *release)
 {
-    /* The next holder would wait in vain for a record that a hold keeps here. */
-    if (record.counter == 0 || count >= ST_REQUEST_COMMANDS_MAX ||
-        st_ledger_has_public_hold(s, ST_PROBE_IF_UNKNOWN))
-        return st_lib_submit_plain(s, commands, count, results);
+    if (release->kind != ST_CMD_LEASE_RELEASE || st_ledger_peek(s->ledger) != ST_OK)
+        return false;
 
-    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    struct st_request entry = {.count = 0};
-    st_request_add(&entry, st_released_record_command(record, &text));
-    for (size_t i = 0; i < count; i++)
-        st_request_add(&entry, commands[i]);
-
-    int code = st_lib_submit_plain(s, entry.commands, entry.count, entry.results);
-    memcpy(results, entry.results + 1, count * sizeof *results);
-    return code;
+    struct st_lease lease;
+    enum st_code code =
+        st_lease_read(st_ledger_rules(s->ledger), ST_LEASE_LOCK, release->key, &lease);
+    st_ledger_end(s->ledger);
+    return code == ST_OK && lease.held && lease.token == release->token &&
+           st_ledger_is_own(s->ledger, lease.machine);
 }
 
 static int submit_release(strata *s, const struct st_command *release, struct st_command *commands,
@@ -128,9 +164,19 @@ static int submit_release(strata *s, const struct st_command *release, struct st
     if (!step_begin(&step, s, release))
         return st_lib_submit_plain(s, commands, count, results);
 
-    st_release_record_edits(&step, st_grant_mark_ms(s, release->token));
+    /* A strict holder does not start after a warning. */
+    bool has_declined = s->has_strict_files && s->file_warning_count > 0;
+    uint64_t granted_ms = st_grant_mark_ms(s, release->token);
+    step.has_run = step.is_turn && !has_declined && (granted_ms != 0 || is_own_lock(s, release));
+    step.token = release->token;
+    step.held_ms = s->log.env->wall_ms(s->log.env->ctx) - granted_ms;
+    st_release_record_edits(&step, granted_ms);
+
+    ST_AUTO(st_buf_release) struct st_buf history = st_buf_new();
     struct st_dot record = st_release_last_change(&step);
-    int code = submit_naming(s, record, commands, count, results);
+    if (step.has_run)
+        st_grant_history_write(&step, record, &history);
+    int code = submit_with_notes(&step, record, st_buf_str(&history), commands, count, results);
     if (code == STRATA_OK && record.counter != 0)
         st_release_warn_of_unsent(&step, record);
 
@@ -141,7 +187,90 @@ static int submit_release(strata *s, const struct st_command *release, struct st
     return code;
 }
 
-/* --- grants ----------------------------------------------------------------------------------- */
+/* --- locks and keys --------------------------------------------------------------------------- */
+
+static uint64_t lease_ms_of(const struct st_command *grant)
+{
+    return grant->deadline.term_ns / ST_NS_PER_MS;
+}
+
+static int bring_and_check(struct st_grant_step *step, const struct st_command *grant)
+{
+    st_grant_bring_files(step, lease_ms_of(grant));
+    st_input_follow(step);
+    int code = st_grant_check_files(step);
+    step->caller->has_outdated_file = code != STRATA_OK;
+    return code;
+}
+
+/* If this fails, the grant ends with its lease or its run. */
+static void give_back(strata *s, const struct st_command *grant, uint64_t token)
+{
+    struct st_untagged untagged = st_untagged_begin(s);
+    struct st_command end = {.kind = ST_CMD_LAPSE, .key = grant->key, .token = token};
+    strata_error refusal = s->error;
+    if (grant->kind == ST_CMD_LEASE_ACQUIRE) {
+        end.kind = ST_CMD_LEASE_RELEASE;
+        end.lease = ST_LEASE_LOCK;
+    }
+
+    bool is_freed = grant->kind == ST_CMD_GRANT && st_unstarted_free(s, token);
+    if (!is_freed) {
+        st_releasing_begin(s, &end);
+        (void)st_lib_submit_plain(s, &end, 1, &(struct st_ledger_result){0});
+        st_releasing_end(s);
+    }
+    s->error = refusal;
+    st_untagged_end(&untagged);
+}
+
+/* The file that is in doubt for other machines if the holder dies; or an empty text. */
+static struct st_str guarded_file(struct st_grant_step *step)
+{
+    if (!st_grant_is_lock(step) || !st_ledger_is_shared(step->caller->ledger) ||
+        st_path_is_excepted(step->s, step->named))
+        return ST_STR("");
+
+    bool is_guarded = st_file_latest_edit(step->s, step->named).time_ms != 0 ||
+                      st_file_stays_local(step->s, step->named);
+    return is_guarded ? st_str_of(step->named) : ST_STR("");
+}
+
+static int check_before_asking(struct st_grant_step *step, const struct st_command *grant)
+{
+    /* On a Git remote, whoever asks for a lock has just fetched. */
+    strata *s = step->caller;
+    bool is_current = st_grant_is_lock(step) && st_ledger_traits(s->ledger).is_slow;
+    int code = is_current ? STRATA_OK : st_lib_ledger_code(s, st_ledger_confirm(s->ledger));
+    if (code != STRATA_OK)
+        return code;
+
+    (void)strata_files_update(step->s, 0, NULL); /* the user may have fixed the file */
+    return bring_and_check(step, grant);
+}
+
+static int submit_turn(struct st_grant_step *step, size_t index, struct st_command *commands,
+                       size_t count, struct st_ledger_result *results)
+{
+    const struct st_command *grant = &commands[index];
+    int code = st_grant_was_refused(step) ? check_before_asking(step, grant) : STRATA_OK;
+    if (code == STRATA_OK)
+        code = submit_with_notes(step, (struct st_dot){0}, guarded_file(step), commands, count,
+                                 results);
+    if (code != STRATA_OK || results[index].verdict != ST_VERDICT_DONE)
+        return code;
+
+    code = bring_and_check(step, grant);
+    if (code != STRATA_OK) {
+        give_back(step->caller, grant, results[index].token);
+        return code;
+    }
+    st_grant_warn_of_files(step);
+    st_grant_mark_add(step->caller, results[index].token, true);
+    return STRATA_OK;
+}
+
+/* --- other grants ----------------------------------------------------------------------------- */
 
 /* False: there are no files to care for. */
 static bool follow_grant(strata *s, const struct st_command *grant)
@@ -150,7 +279,8 @@ static bool follow_grant(strata *s, const struct st_command *grant)
     if (!step_begin(&step, s, grant))
         return false;
 
-    st_grant_bring_files(&step, grant->deadline.term_ns / ST_NS_PER_MS);
+    st_grant_bring_files(&step, lease_ms_of(grant));
+    st_grant_warn_of_files(&step);
     step_end(&step);
     return true;
 }
@@ -163,16 +293,27 @@ static int submit(strata *s, struct st_command *commands, size_t count,
     if (release != NULL)
         return submit_release(s, release, commands, count, results);
 
+    struct st_grant_step step;
+    for (size_t i = 0; i < count; i++) {
+        if (asks_for_grant(&commands[i]) && is_turn(&commands[i]) &&
+            step_begin(&step, s, &commands[i])) {
+            int code = submit_turn(&step, i, commands, count, results);
+            step_end(&step);
+            return code;
+        }
+    }
+
     int code = st_lib_submit_plain(s, commands, count, results);
     bool has_files = false;
     for (size_t i = 0; code == STRATA_OK && i < count; i++) {
-        if (!is_grant(&commands[i], &results[i]))
+        const struct st_command *c = &commands[i];
+        if (!asks_for_grant(c) || is_turn(c) || results[i].verdict != ST_VERDICT_DONE)
             continue;
 
-        has_files = has_files || follow_grant(s, &commands[i]);
+        has_files = has_files || follow_grant(s, c);
         if (!has_files)
             break;
-        st_grant_mark_add(s, results[i].token, is_turn(&commands[i]));
+        st_grant_mark_add(s, results[i].token, false);
     }
     return code;
 }

@@ -133,14 +133,16 @@ static void look_at_skipped(void *search, const struct st_remark *skipped)
 }
 
 /* Such a file has an entry, because only its content keeps it here. */
-static void look_at_refused(struct local_search *search)
+static void look_at_refused(struct local_search *search, const struct st_file_entry *e)
 {
-    const struct st_file_list *r = &search->s->files->registry;
-    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
-        bool travels_as_copy = e->refusal == ST_REFUSAL_OWN_MEMORY;
-        if (st_entry_is_refused(e) && st_entry_why_stuck(e) == NULL && !travels_as_copy)
-            look_at(search, e->path, st_file_refusal_text(e->refusal));
-    }
+    bool travels_as_copy = e->refusal == ST_REFUSAL_OWN_MEMORY;
+    if (st_entry_is_refused(e) && st_entry_why_stuck(e) == NULL && !travels_as_copy)
+        look_at(search, e->path, st_file_refusal_text(e->refusal));
+}
+
+static void look_at_misnamed(void *search, const struct st_remark *misnamed)
+{
+    look_at(search, misnamed->path, misnamed->detail);
 }
 
 /* Appends the paths that the user has dealt with. A verdict has only the first reason, which may hide an ignore rule. */
@@ -153,27 +155,72 @@ static void list_quiet(strata *s, struct st_str paths, struct st_buf *out)
     st_git_list_as_staged(s, out);
 }
 
-void st_local_changes_add(strata *s, uint64_t since_ms, struct st_file_warning *warning)
+/* Ends the search, and adds what the user has not dealt with. */
+static void add_found(struct local_search *search, struct st_file_warning *warning)
 {
-    struct local_search search = {s, since_ms, .paths = st_buf_new(), .reasons = st_buf_new()};
-    (void)st_folders_each_skipped(s, look_at_skipped, &search);
-    look_at_refused(&search);
-
+    strata *s = search->s;
     ST_AUTO(st_buf_release) struct st_buf quiet = st_buf_new();
     struct st_map is_quiet = {0};
-    if (search.paths.n > 0)
-        list_quiet(s, st_buf_str(&search.paths), &quiet);
+    if (search->paths.n > 0)
+        list_quiet(s, st_buf_str(&search->paths), &quiet);
     for (struct st_str rest = st_buf_str(&quiet); rest.n > 0;)
         *st_map_at(&is_quiet, 0, st_take_until(&rest, '\0')) = 1;
 
-    struct st_str reasons = st_buf_str(&search.reasons);
-    for (struct st_str rest = st_buf_str(&search.paths); rest.n > 0 && reasons.n > 0;) {
+    struct st_str reasons = st_buf_str(&search->reasons);
+    for (struct st_str rest = st_buf_str(&search->paths); rest.n > 0 && reasons.n > 0;) {
         struct st_str path = st_take_until(&rest, '\0');
         const char *reason = st_take_until(&reasons, '\0').p;
         if (st_map_get(&is_quiet, 0, path) == 0 && !st_path_is_excepted(s, path.p))
             st_file_warning_add(warning, path, reason);
     }
     (void)st_map_release(&is_quiet);
-    st_buf_release(&search.paths);
-    st_buf_release(&search.reasons);
+    st_buf_release(&search->paths);
+    st_buf_release(&search->reasons);
+}
+
+void st_local_changes_add(strata *s, uint64_t since_ms, struct st_file_warning *warning)
+{
+    struct local_search search = {s, since_ms, .paths = st_buf_new(), .reasons = st_buf_new()};
+    (void)st_folders_each_skipped(s, look_at_skipped, &search);
+    (void)st_folders_each_misnamed(s, look_at_misnamed, &search);
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        look_at_refused(&search, e);
+    add_found(&search, warning);
+}
+
+bool st_file_stays_local(strata *s, const char *path)
+{
+    struct st_file_stamp stamp;
+    if (st_files_stamp(s, path, &stamp) != ST_TYPE_FILE)
+        return false;
+
+    struct local_search search = {s, .paths = st_buf_new(), .reasons = st_buf_new()};
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates skipped = {0};
+    (void)st_paths_list_skipped(s, (struct st_str){path, strlen(path) + 1}, &skipped);
+    if (skipped.count > 0)
+        look_at_skipped(&search,
+                        &(struct st_remark){.path = path, .detail = skipped.list->skipped});
+
+    const struct st_file_entry *e = st_files_entry(s, path);
+    if (e != NULL)
+        look_at_refused(&search, e);
+
+    struct st_file_warning found = {0};
+    add_found(&search, &found);
+    return !st_file_warning_is_empty(&found);
+}
+
+bool st_file_needs_no_home(strata *s, const char *path)
+{
+    const struct st_file_entry *e = st_files_entry(s, path);
+    if (e != NULL && !st_entry_is_refused(e))
+        return true;
+
+    ST_AUTO(st_buf_release) struct st_buf ignored = st_buf_new();
+    struct st_str paths = {path, strlen(path) + 1};
+    (void)st_git_ignored_below(s, "", paths, &ignored);
+    if (ignored.n == 0)
+        (void)st_kept_rules_match(s, "", paths, &ignored, NULL);
+    return ignored.n > 0;
 }

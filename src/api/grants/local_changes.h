@@ -12,5 +12,9 @@
 
 /* Adds those that have changed since that time. If there are any, it runs Git. */
 void st_local_changes_add(strata *s, uint64_t since_ms, struct st_file_warning *warning);
+/* Whether it is a regular file that would be added after any change. If it is a local one, this runs Git. */
+bool st_file_stays_local(strata *s, const char *path);
+/* Whether the file is shared or ignored here. It need not exist. Runs Git. */
+bool st_file_needs_no_home(strata *s, const char *path);
 
 #endif

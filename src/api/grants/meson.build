@@ -1,9 +1,12 @@
 library_sources += files(
   'after_grant.c',
   'before_release.c',
+  'dependence.c',
+  'dependencies.c',
   'file_warning.c',
   'grants.c',
   'local_changes.c',
+  'outdated_files.c',
   'own_copies.c',
   'pulled_files.c',
   'redirections.c',

@@ -139,6 +139,17 @@ void st_stream_append_to(int fd, const char *path)
     st_fd_close(&opened);
 }
 
+bool st_input_reopen(const char *path)
+{
+    if (lseek(STDIN_FILENO, 0, SEEK_CUR) != 0)
+        return false;
+
+    int opened = open(path, O_RDONLY | O_CLOEXEC);
+    bool is_reopened = opened >= 0 && dup2(opened, STDIN_FILENO) >= 0;
+    st_fd_close(&opened);
+    return is_reopened;
+}
+
 /* One for standard output, one for standard error. */
 #define TERMINAL_STREAMS_MAX 2
 

@@ -29,6 +29,8 @@ bool st_stream_has_file(int fd, const char *path);
 bool st_stream_appends(int fd);
 /* The file must exist. After an error, the stream stays as it is. */
 void st_stream_append_to(int fd, const char *path);
+/* Opens the file as standard input. False: it is missing, or a part of the old input has been read. */
+bool st_input_reopen(const char *path);
 /* Closes all descriptors but the standard streams. */
 void st_close_other_files(void);
 bool st_is_terminal(FILE *stream);

@@ -48,6 +48,7 @@ const struct st_own_entity st_own_entities[] = {
     {ST_ACCEPTED_FAILURES_ENTITY, BOUND_TO_WORKSPACE, .for_people = ST_PEOPLE_ANSWER_CASES},
     {ST_BUDGET_WARNINGS_ENTITY, LIKE_A_LOCAL_FACT, .for_people = ST_PEOPLE_ANSWER_CASES},
     {ST_STOPS_SEEN_ENTITY, LIKE_A_LOCAL_FACT, .for_people = ST_PEOPLE_ANSWER_CASES},
+    {ST_GRANT_ANSWERS_ENTITY, BOUND_TO_WORKSPACE, .for_people = ST_PEOPLE_ANSWER_CASES},
     /* Such a text would bury the user's facts in a view. */
     {ST_PLANS_ENTITY, ST_WRITTEN_LOCALLY, .imported = true, .exported = true, .searched = true},
     {ST_REMARKS_ENTITY, ST_WRITTEN_LOCALLY, .searched = true},

@@ -46,6 +46,8 @@
 #define ST_BUDGET_WARNINGS_ENTITY "strata:budget-warnings"
 /* Its attributes are the ids of the cases that `coordinator ack` has ended. */
 #define ST_STOPS_SEEN_ENTITY "strata:other-copy-decides"
+/* Its attributes are the answers to grants that were refused; see api/grants/outdated_files.h. */
+#define ST_GRANT_ANSWERS_ENTITY "strata:grant-answers"
 /* Its attributes are the common texts of imported plans; see engine/markdown/plan_text.h. */
 #define ST_PLANS_ENTITY "strata:plans"
 /* What the report points out about tasks; see actions/output/remarks.h. */
@@ -104,6 +106,8 @@
 #define ST_REQUEST_TAG_KEY "strata:request"
 /* The key of the note by which a release names its replica's last change. */
 #define ST_RELEASED_RECORD_KEY "strata:records"
+/* The key of the note by which a grant or release names the files of its lock or key. */
+#define ST_GRANT_FILES_KEY "strata:files"
 
 /* --- the table -------------------------------------------------------------------------------- */
 

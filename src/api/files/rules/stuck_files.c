@@ -13,6 +13,7 @@
 
 /* A job or a linked worktree usually ends soon, and then nobody would remove its members. */
 #define PASSING_WORKTREE_MS (UINT64_C(24) * 60 * 60 * 1000)
+#define NEVER_MS            (UINT64_MAX / 32)
 
 const char *st_entry_why_stuck(const struct st_file_entry *e)
 {
@@ -34,7 +35,7 @@ static struct st_op member_op(enum st_op_kind kind, struct st_str member)
 }
 
 bool st_stuck_files_collect(strata *s, const char *path, const char *reason, const char *grant,
-                            struct st_file_ops *ops)
+                            bool is_needed, struct st_file_ops *ops)
 {
     const struct st_file_entry *e = st_files_entry(s, path);
     if (e != NULL && st_entry_has_private_name(e))
@@ -42,7 +43,7 @@ bool st_stuck_files_collect(strata *s, const char *path, const char *reason, con
 
     bool is_lasting = st_files_is_main_worktree(s) && !st_log_is_ephemeral(&s->log);
     uint64_t lasts_ms = is_lasting ? ST_COPY_SILENT_MS : PASSING_WORKTREE_MS;
-    uint64_t until_ms = s->log.env->wall_ms(s->log.env->ctx) + lasts_ms;
+    uint64_t until_ms = is_needed ? NEVER_MS : s->log.env->wall_ms(s->log.env->ctx) + lasts_ms;
 
     ST_AUTO(st_buf_release) struct st_buf member = st_buf_new();
     st_buf_printf(&member, "%s\t%s\t%016" PRIx64 "\t%" PRIu64 "\t%s", path, reason, own_worktree(s),
@@ -52,16 +53,10 @@ bool st_stuck_files_collect(strata *s, const char *path, const char *reason, con
     return !member.failed && st_file_ops_add(ops, ST_STR(""), &op, NULL, 0);
 }
 
-struct stuck_file {
-    struct st_str member, path, reason, grant;
-    uint64_t replica;
-    bool is_own, has_expired;
-};
-
-static bool parse_member(strata *s, const struct st_item *item, struct stuck_file *out)
+static bool parse_member(strata *s, const struct st_item *item, struct st_stuck_file *out)
 {
     struct st_str rest = item->value;
-    *out = (struct stuck_file){.member = rest, .replica = item->dot.writer.replica};
+    *out = (struct st_stuck_file){.member = rest, .replica = item->dot.writer.replica};
     out->path = st_take_until(&rest, '\t');
     out->reason = st_take_until(&rest, '\t');
 
@@ -72,28 +67,34 @@ static bool parse_member(strata *s, const struct st_item *item, struct stuck_fil
         return false;
 
     out->grant = rest;
+    out->time_ms = item->time.ms;
+    out->is_needed = until_ms == NEVER_MS;
     out->is_own = worktree == own_worktree(s);
     out->has_expired = until_ms < s->log.env->wall_ms(s->log.env->ctx);
     return true;
 }
 
-static int each_member(strata *s, void (*visit)(void *arg, const struct stuck_file *file),
-                       void *arg)
+static int each_member(strata *s, bool with_expired, st_stuck_file_visit *visit, void *arg)
 {
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
 
     struct st_attribute set;
-    struct stuck_file file;
+    struct st_stuck_file file;
     ST_AUTO(st_read_scratch_release) struct st_read_scratch scratch;
     st_read_scratch_init(&scratch, s->log.alloc);
-    enum st_code got =
-        st_attribute_read(st_index_kv(s->index), ST_STR(ENTITY), ST_STR(ATTRIBUTE), &scratch, &set);
-    for (size_t i = 0; got == ST_OK && i < set.count; i++)
-        if (parse_member(s, &set.items[i], &file))
+    code = st_lib_end_with(s, st_attribute_read(st_index_kv(s->index), ST_STR(ENTITY),
+                                                ST_STR(ATTRIBUTE), &scratch, &set));
+    for (size_t i = 0; code == STRATA_OK && i < set.count; i++)
+        if (parse_member(s, &set.items[i], &file) && (with_expired || !file.has_expired))
             visit(arg, &file);
-    return st_lib_end_with(s, got);
+    return code;
+}
+
+int st_stuck_file_each(strata *s, st_stuck_file_visit *visit, void *arg)
+{
+    return each_member(s, false, visit, arg);
 }
 
 /* --- pruning ---------------------------------------------------------------------------------- */
@@ -104,7 +105,7 @@ struct stuck_pruning {
     bool failed;
 };
 
-static void remove_if_ended(void *arg, const struct stuck_file *file)
+static void remove_if_ended(void *arg, const struct st_stuck_file *file)
 {
     struct stuck_pruning *p = arg;
     char path[ST_PATH_SIZE];
@@ -123,7 +124,7 @@ static void remove_if_ended(void *arg, const struct stuck_file *file)
 int st_stuck_files_prune(strata *s)
 {
     struct stuck_pruning p = {.s = s};
-    int code = each_member(s, remove_if_ended, &p);
+    int code = each_member(s, true, remove_if_ended, &p);
     if (code == STRATA_OK && p.failed)
         code = st_lib_no_memory(s);
     if (code == STRATA_OK && p.removals.count > 0)
@@ -132,45 +133,30 @@ int st_stuck_files_prune(strata *s)
     return code;
 }
 
-struct job_members {
+struct passed_members {
+    strata *s;
     const char *grant;
     struct st_file_ops *removals;
     bool failed;
 };
 
-static void remove_if_of_job(void *arg, const struct stuck_file *file)
+static void remove_if_passed(void *arg, const struct st_stuck_file *file)
 {
-    struct job_members *jobs = arg;
-    bool is_of_job = !file->is_own && st_replica_is_ephemeral(file->replica);
+    struct passed_members *passed = arg;
+    char path[ST_PATH_SIZE];
+    st_format_whole(path, sizeof path, "%.*s", (int)file->path.n, file->path.p);
+    bool would_stay = file->is_needed || st_replica_is_ephemeral(file->replica);
+    bool is_of_grant = st_str_equal(file->grant, st_str_of(passed->grant));
+    if (file->is_own || !would_stay || !is_of_grant || st_path_is_excepted(passed->s, path))
+        return;
+
     struct st_op op = member_op(ST_OP_REMOVE, file->member);
-    if (is_of_job && st_str_equal(file->grant, st_str_of(jobs->grant)))
-        jobs->failed |= !st_file_ops_add(jobs->removals, ST_STR(""), &op, NULL, 0);
+    passed->failed |= !st_file_ops_add(passed->removals, ST_STR(""), &op, NULL, 0);
 }
 
-int st_stuck_files_collect_of_jobs(strata *s, const char *grant, struct st_file_ops *ops)
+int st_stuck_files_collect_passed(strata *s, const char *grant, struct st_file_ops *ops)
 {
-    struct job_members jobs = {grant, ops, false};
-    int code = each_member(s, remove_if_of_job, &jobs);
-    return code == STRATA_OK && jobs.failed ? st_lib_no_memory(s) : code;
-}
-
-/* --- listing ---------------------------------------------------------------------------------- */
-
-struct stuck_files_listing {
-    const char *grant;
-    st_stuck_file_visit *visit;
-    void *arg;
-};
-
-static void pass_if_of_other(void *arg, const struct stuck_file *file)
-{
-    const struct stuck_files_listing *listing = arg;
-    if (!file->is_own && !file->has_expired && st_str_equal(file->grant, st_str_of(listing->grant)))
-        listing->visit(listing->arg, file->path, file->reason, file->replica);
-}
-
-int st_stuck_files_each_of_others(strata *s, const char *grant, st_stuck_file_visit *visit,
-                                  void *arg)
-{
-    return each_member(s, pass_if_of_other, &(struct stuck_files_listing){grant, visit, arg});
+    struct passed_members passed = {s, grant, ops, false};
+    int code = each_member(s, false, remove_if_passed, &passed);
+    return code == STRATA_OK && passed.failed ? st_lib_no_memory(s) : code;
 }

@@ -1,4 +1,5 @@
 library_sources += files(
+  'dead_holders.c',
   'files_update.c',
   'git_progress.c',
   'inherited_files.c',

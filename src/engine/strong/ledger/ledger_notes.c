@@ -136,6 +136,116 @@ enum st_code st_released_records_read(struct st_ledger *s, struct st_vector *out
     return kv->scan(kv->ctx, ST_STR(RELEASED_PREFIX), ST_STR(""), raise_to_row, out);
 }
 
+/* --- the files of locks and keys -------------------------------------------------------------- */
+
+#define GUARD_PREFIX "Mg"
+#define FILES_PREFIX "Mf"
+
+struct st_command st_grant_files_command(struct st_str grant, struct st_str text)
+{
+    return (struct st_command){.kind = ST_CMD_DESCRIBE,
+                               .key = ST_STR(ST_GRANT_FILES_KEY),
+                               .evidence = grant,
+                               .result = text};
+}
+
+static bool find_files_note(const struct st_entry *e, struct st_buf *scratch, struct st_command *c)
+{
+    for (size_t i = 0; i < e->count; i++) {
+        struct st_str line = st_entry_command(e, i);
+        if (st_text_starts(line, "{\"op\":\"describe\"") &&
+            st_command_decode(line, scratch, c) == ST_OK &&
+            st_str_equal(c->key, ST_STR(ST_GRANT_FILES_KEY)))
+            return true;
+    }
+    return false;
+}
+
+static struct st_buf *guard_key(struct st_ledger *s, struct st_str lock)
+{
+    st_row_add_u64(note_key(s, GUARD_PREFIX, lock), s->rules.machine);
+    return &s->key;
+}
+
+/* For a command that has succeeded. */
+static enum st_code note_files(struct st_ledger *s, const struct st_entry *e,
+                               const struct st_command *c, uint64_t token)
+{
+    bool acquires = c->kind == ST_CMD_LEASE_ACQUIRE && c->lease == ST_LEASE_LOCK;
+    bool releases = c->kind == ST_CMD_LEASE_RELEASE && c->lease == ST_LEASE_LOCK;
+    if (!acquires && !releases && c->kind != ST_CMD_REPORT)
+        return ST_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf scratch = st_buf_new();
+    struct st_command note;
+    enum st_code code = releases ? st_kv_mark(s->rules.kv, guard_key(s, c->key), false) : ST_OK;
+    if (code != ST_OK || !find_files_note(e, &scratch, &note))
+        return code;
+
+    struct st_buf *row = &s->rules.value;
+    st_buf_reset(row);
+    if (!acquires) {
+        st_buf_add_str(row, note.result);
+        return st_kv_put(s->rules.kv, note_key(s, FILES_PREFIX, note.evidence), row);
+    }
+    st_buf_add_varint(row, token);
+    st_row_add_name(row, note.result);
+    return st_kv_put(s->rules.kv, guard_key(s, c->key), row);
+}
+
+enum st_code st_grant_files_read(struct st_ledger *s, struct st_str grant, struct st_buf *out)
+{
+    struct st_str row;
+    enum st_code code = note_get(s, note_key(s, FILES_PREFIX, grant), &row);
+    if (code == ST_OK)
+        st_buf_add_str(out, row);
+    return out->failed ? ST_NO_MEMORY : code;
+}
+
+static enum st_code copy_guard(void *rows, struct st_str key, struct st_str row)
+{
+    (void)st_take_text(&key, GUARD_PREFIX);
+    st_buf_add_str(rows, key);
+    st_buf_add_str(rows, row);
+    return ST_OK;
+}
+
+static bool still_holds(struct st_ledger *s, struct st_str lock, uint64_t token)
+{
+    struct st_lease lease;
+    if (st_ledger_peek(s) != ST_OK)
+        return true;
+
+    bool holds = st_lease_read(&s->rules, ST_LEASE_LOCK, lock, &lease) == ST_OK &&
+                 lease.token == token && st_ledger_lease_holds(s, &lease);
+    st_ledger_end(s);
+    return holds;
+}
+
+enum st_code st_dead_holder_each(struct st_ledger *s,
+                                 void (*visit)(void *arg, const struct st_dead_holder *holder),
+                                 void *arg)
+{
+    ST_AUTO(st_buf_release) struct st_buf rows = st_buf_new();
+    enum st_code code = st_ledger_peek(s);
+    if (code != ST_OK)
+        return code;
+
+    const struct st_kv *kv = s->rules.kv;
+    code = kv->scan(kv->ctx, ST_STR(GUARD_PREFIX), ST_STR(""), copy_guard, &rows);
+    st_ledger_end(s);
+
+    struct st_dead_holder holder;
+    struct st_str rest = st_buf_str(&rows), lock, path;
+    while (st_row_take_name(&rest, &lock) && st_row_take_u64(&rest, &holder.machine) &&
+           st_take_varint(&rest, &holder.token) && st_row_take_name(&rest, &path)) {
+        holder.path = path.p;
+        if (!still_holds(s, lock, holder.token))
+            visit(arg, &holder);
+    }
+    return rows.failed ? ST_NO_MEMORY : code;
+}
+
 /* --- jobs ------------------------------------------------------------------------------------- */
 
 void st_ledger_set_job(struct st_ledger *s, const char *name, uint64_t attempt)
@@ -192,6 +302,8 @@ enum st_code st_notes_apply(struct st_ledger *s, const struct st_entry *e, uint6
     enum st_code code = st_due_apply(s, c, result);
     if (code == ST_OK && names_record(c) && result->verdict != ST_VERDICT_SEALED)
         return note_released_record(s, c);
+    if (code == ST_OK && result->verdict == ST_VERDICT_DONE)
+        code = note_files(s, e, c, result->token);
     if (code != ST_OK || (result->verdict != ST_VERDICT_DONE && result->verdict != ST_VERDICT_SAME))
         return code;
 

@@ -3,6 +3,8 @@
  *
  *   'M' kind name 0   token run off-position job: the last grant of an operation or a lock to a job
  *   'M' 'r' replica 0 a dot as text: the last record that a release of this replica has named
+ *   'M' 'g' lock 0 machine   token and path: a grant that guards this file, until its machine releases it
+ *   'M' 'f' grant 0   the text of the last release's note on the files of that lock or key
  *   'W' key 0         a hash of the parameters, and the exit code: a committed operation that was pruned
  *
  * No rule reads these rows. Strata 0.8.0 keeps those of a base, but makes none. So any may be missing.
@@ -27,6 +29,22 @@ void st_ledger_set_job(struct st_ledger *s, const char *name, uint64_t attempt);
 struct st_command st_released_record_command(struct st_dot record, struct st_buf *text);
 /* Within a read: raises *out to the named records. */
 enum st_code st_released_records_read(struct st_ledger *s, struct st_vector *out);
+
+/* The command by which the request for a lock names the file that it guards, or a release names the files of its
+ * grant. It counts only if that request or release succeeds. It borrows both texts. */
+struct st_command st_grant_files_command(struct st_str grant, struct st_str text);
+/* Within a read: appends the text that a release has last noted. ST_NOT_FOUND: none has. */
+enum st_code st_grant_files_read(struct st_ledger *s, struct st_str grant, struct st_buf *out);
+
+/* A holder of a lock that guards a file. Its machine has not released the lock, and yet has it no longer. */
+struct st_dead_holder {
+    const char *path;
+    uint64_t machine, token;
+};
+/* Not within a read. The visitor borrows the holder, and may read the ledger. */
+enum st_code st_dead_holder_each(struct st_ledger *s,
+                                 void (*visit)(void *arg, const struct st_dead_holder *holder),
+                                 void *arg);
 
 /* The next three work within a read, but not within a scan. */
 

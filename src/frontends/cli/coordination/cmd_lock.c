@@ -132,11 +132,12 @@ static int cmd_lock(struct cli *c)
     ttl_ms = cli_ms(c, &opt_ttl, st_lease_default_ms(c->s, TTL_MS_DEFAULT));
     strata_lock lock;
     int run_fd = -1;
+    st_grants_set_input(c->s, input.text);
     int code = reach_run_begin(c->s, &run, &run_fd);
     if (code == STRATA_OK)
         code = reach_lock_acquire(c->s, c->args[0], ttl_ms, cli_ms(c, &opt_wait, 0), run, &lock);
     if (code == STRATA_OK) {
-        st_grants_follow_redirections(c->s, input.text);
+        st_grants_follow_redirections(c->s);
         cli_notices(c);
     }
     int status = code == STRATA_OK ? run_locked(c, &lock, ttl_ms, run_fd) : cli_fail(c, code);

@@ -464,7 +464,7 @@ static int run(struct once *o, uint64_t token, int executor, uint64_t left_ms)
     else if (st_lib_is_slow(o->c->s))
         watch_presence(o, &child);
 
-    st_grants_follow_redirections(o->c->s, o->input.text);
+    st_grants_follow_redirections(o->c->s);
     cli_notices(o->c);
     end_if_asked(o, token, executor);
     st_attempt_will_start(o->c->s);
@@ -593,6 +593,8 @@ static int once_run(struct once *o)
         int code = reach_op_begin(o->c->s, &o->request, &a, &left_ms);
         if (code != STRATA_OK || a.answer != STRATA_OP_RUN)
             end_if_asked(o, 0, -1);
+        if (code != STRATA_OK && st_grant_await_files(o->c->s, start + cli_ms(o->c, &opt_wait, 0)))
+            continue;
         if (code != STRATA_OK)
             return cli_fail(o->c, code);
         o->class = a.operation.op_class;
@@ -669,6 +671,7 @@ static int once(struct cli *c, const char *budget, uint64_t amount)
     o.input = st_input_path();
     if (cli_open(c) != 0)
         return c->status;
+    st_grants_set_input(c->s, o.input.text);
 
     /* The period is that of the call, however long it waits or retries. */
     char period_key[STRATA_NAME_SIZE_MAX + 1];

@@ -1,6 +1,7 @@
 /* exchange_watch.c - the threads that wait for news on this machine: in the state, and in the files. */
 #include "frontends/serve/exchange/links_internal.h"
 
+#include "api/internal/front_files.h"
 #include "api/internal/sync_service.h"
 #include "base/os/file_io.h"
 #include "strata.h"
@@ -78,6 +79,8 @@ static void keep_files(strata *s, char said[ST_FAULT_TEXT_SIZE])
         if (code != STRATA_OK && code != STRATA_TIMEOUT)
             st_sleep_ms(ST_OFFICE_LOOK_MS); /* the system may have no watch left */
         code = strata_files_update(s, all ? STRATA_FILES_ALL : 0, NULL);
+        if (code == STRATA_OK)
+            st_dead_holders_settle(s);
         for (const char *notice; (notice = strata_next_notice(s)) != NULL;)
             say(said, notice);
     }

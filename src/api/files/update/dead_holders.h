@@ -1,0 +1,16 @@
+/*
+ * dead_holders.h - the holders of locks that have died with a shared file.
+ *
+ * Such a holder may have changed the file, and no release has carried that. Only its machine can tell. So that
+ * machine records its edits, and then sets the holder's fencing token as an attribute of "file:.strata/dead-holders".
+ * A replica's records arrive in order, so whoever has that attribute has the edits.
+ */
+#ifndef ST_DEAD_HOLDERS_H
+#define ST_DEAD_HOLDERS_H
+
+#include "api/files/list/worktree.h"
+
+/* Whether the machine of that holder has said so. Not within a read. */
+bool st_dead_holder_is_settled(strata *s, uint64_t token);
+
+#endif

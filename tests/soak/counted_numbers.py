@@ -1,0 +1,87 @@
+"""Agents on several replicas take numbers under a plain lock that is named after the counter's file.
+
+Some holders are killed after their write, and some put the file on hold. Nobody reads a warning. Yet no two calls
+that exit with 0 may get the same number. The remedies are a sync of the dead holder's machine, and a later holder on
+the machine with the hold. After a round, each replica must be able to count on.
+"""
+
+import re
+from collections import Counter
+
+from caller import TOO_SLOW, Caller
+from journal import say
+from process import CONFLICT
+from world import Copy, World
+
+PATH = "locked/number.txt"
+CANNOT_WRITE = 9
+# The text is made up, and has the form of a secret. The rename keeps a kill from emptying the file.
+SCRIPT = f"""
+read -r last <{PATH} || exit {CANNOT_WRITE}
+echo $((last + 1)) >../number.new || exit {CANNOT_WRITE}
+[ -z "$HOLD" ] || echo "ghp_$(printf 'A1b2%.0s' 1 2 3 4 5 6 7 8 9)" >>../number.new
+mv ../number.new {PATH} || exit {CANNOT_WRITE}
+echo "number $((last + 1))"
+"""
+
+
+class CountedNumbers:
+    def __init__(self, world: World, lease_s: float, pause_s: float) -> None:
+        self.world = world
+        self.options = [f"--{option}={lease_s * 1000:.0f}ms" for option in ("ttl", "wait")]
+        self.pause_s = pause_s
+        self.issued: list[int] = []  # in this round
+        self.tally: Counter[str] = Counter()
+
+    def note(self, output: str) -> None:
+        self.issued += map(int, re.findall(r"number (\d+)", output))
+
+    def work(self, copy: Copy, seed: float) -> None:
+        world = self.world
+        caller = Caller(world, copy, copy.root, f"{copy.name}-counter", seed)
+        while not world.stop.wait(caller.random.uniform(0, 2 * self.pause_s)):
+            way = caller.random.choices(("plain", "held", "killed"), weights=(4, 1, 1))[0]
+            with copy.gate.shared():
+                if way == "killed":
+                    self.die(caller)
+                else:
+                    self.count(caller, way)
+
+    def count(self, caller: Caller, way: str) -> None:
+        usual = (CONFLICT, CANNOT_WRITE, *TOO_SLOW)
+        env = {"HOLD": "yes" if way == "held" else ""}
+        call = caller.call("lock", PATH, *self.options, "--", "sh", "-c", SCRIPT, usual=usual, env=env)
+        if call.ok:
+            self.note(call.answer.out)
+            self.tally[way] += 1
+        elif f"depends on {PATH}" in call.answer.err:
+            self.tally["refused"] += 1
+
+    def die(self, caller: Caller) -> None:
+        lock = (self.world.strata, "--agent", caller.name, "lock", PATH, *self.options)
+        command = ("sh", "-c", 'export LOCK_PID=$$; exec "$@"', "-", *lock, "--", "sh", "-c", SCRIPT + 'kill -9 "$LOCK_PID"')
+        self.tally["killed"] += "number" in self.world.run(caller.tree, *command).out
+
+    def check(self) -> None:
+        """Call it when the actors have ended."""
+        world = self.world
+        for copy in world.copies:
+            counter = copy.root / PATH
+            first, *secret = counter.read_text().splitlines()
+            if secret:
+                counter.write_text(first + "\n")
+            world.run(copy.root, world.strata, "status")
+        world.exchange()
+
+        for copy in world.copies:
+            answer = world.run(copy.root, world.strata, "lock", PATH, "--wait=60s", "--", "sh", "-c", SCRIPT)
+            self.note(answer.out)
+            if answer.status != 0:
+                world.journal.fault("the count does not go on", f"{copy.name}: {answer.err}")
+        for number, count in Counter(self.issued).items():
+            if count > 1:
+                world.journal.fault("a number was issued twice", str(number))
+
+        say(f"numbers under a plain lock: issued {len(self.issued)}, " + ", ".join(f"{what} {n}" for what, n in sorted(self.tally.items())))
+        self.issued = []
+        self.tally.clear()
