@@ -45,7 +45,7 @@ def play_round(outages: Outages, due: list[Outage], recording: Recording, files:
         actors.append(Keeper(world, copy, copy.root, "keeper", seeds.random()).work)
         actors += [Agent(world, copy, copy.root, a, seeds.random()).work for a in copy.agents]
         actors += [Client(recording, copy, i, seeds.random()).work for i in range(2)]
-        actors += files.actors(copy, seeds.random())
+        actors.append(files.actor(copy, seeds.random()))
     with world.working(actors):
         for outage in due:
             outages.befall(outage)

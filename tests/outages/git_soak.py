@@ -74,7 +74,7 @@ def play_round(mishaps: Mishaps, recording: Recording, files: LockedFiles) -> No
         spender = Spender(world, copy, copy.root, copy.agents[0], seeds.random())
         actors += [partial(spender.work_in, recording), Client(recording, copy, 0, seeds.random()).work]
         actors.append(partial(world.serve, copy, seeds.random()))
-        actors += files.actors(copy, seeds.random())
+        actors.append(files.actor(copy, seeds.random()))
 
     world.at_rest(world.decider, "budget", "set", recording.board, str(LIMIT), "EUR")
     with world.undecided, operator_present(world, recording.pause_s), world.working(actors):

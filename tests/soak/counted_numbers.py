@@ -11,7 +11,7 @@ from collections import Counter
 from caller import TOO_SLOW, Caller
 from journal import say
 from process import CONFLICT
-from world import Copy, World
+from world import World
 
 PATH = "locked/number.txt"
 CANNOT_WRITE = 9
@@ -26,26 +26,21 @@ echo "number $((last + 1))"
 
 
 class CountedNumbers:
-    def __init__(self, world: World, lease_s: float, pause_s: float) -> None:
+    def __init__(self, world: World, lease_s: float) -> None:
         self.world = world
-        self.options = [f"--{option}={lease_s * 1000:.0f}ms" for option in ("ttl", "wait")]
-        self.pause_s = pause_s
+        self.options = [f"--ttl={lease_s * 1000:.0f}ms", f"--wait={lease_s * 250:.0f}ms"]
         self.issued: list[int] = []  # in this round
         self.tally: Counter[str] = Counter()
 
     def note(self, output: str) -> None:
         self.issued += map(int, re.findall(r"number (\d+)", output))
 
-    def work(self, copy: Copy, seed: float) -> None:
-        world = self.world
-        caller = Caller(world, copy, copy.root, f"{copy.name}-counter", seed)
-        while not world.stop.wait(caller.random.uniform(0, 2 * self.pause_s)):
-            way = caller.random.choices(("plain", "held", "killed"), weights=(4, 1, 1))[0]
-            with copy.gate.shared():
-                if way == "killed":
-                    self.die(caller)
-                else:
-                    self.count(caller, way)
+    def take_turn(self, caller: Caller) -> None:
+        way = caller.random.choices(("plain", "held", "killed"), weights=(3, 2, 1))[0]
+        if way == "killed":
+            self.die(caller)
+        else:
+            self.count(caller, way)
 
     def count(self, caller: Caller, way: str) -> None:
         usual = (CONFLICT, CANNOT_WRITE, *TOO_SLOW)

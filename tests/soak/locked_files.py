@@ -9,7 +9,6 @@ So a holder counts as having released only if the ledger says so too.
 
 import re
 from dataclasses import replace
-from functools import partial
 from typing import Callable
 
 import counted_numbers
@@ -74,10 +73,10 @@ class LockedFiles:
         self.holdings: list[Holding] = []  # of this round; `released` is still the holder's belief
         self._released: set[int] = set()  # in all rounds
         self._handovers_min = 0
-        self.numbers = counted_numbers.CountedNumbers(world, lease_s, pause_s)
+        self.numbers = counted_numbers.CountedNumbers(world, lease_s)
 
-    def actors(self, copy: Copy, seed: float) -> list[Callable[[], None]]:
-        return [Holder(self, copy, seed).work, partial(self.numbers.work, copy, seed + 1)]
+    def actor(self, copy: Copy, seed: float) -> Callable[[], None]:
+        return Holder(self, copy, seed).work
 
     def await_handovers(self) -> None:
         """While the actors work. It waits for a spare one, because the ledger may deny a release."""
@@ -122,6 +121,8 @@ class Holder(Caller):
             hold = self.random.choices(ways, weights=(6, 3, 1))[0]
             with self.copy.gate.shared():
                 hold(next(self.world.journal.numbers))
+            with self.copy.gate.shared():
+                self.files.numbers.take_turn(self)
 
     def wrap(self, name: int) -> None:
         usual = (CONFLICT, CANNOT_WRITE, *TOO_SLOW)

@@ -12,6 +12,12 @@ begin() {
     mkdir -p {a,b}/.git/strata/strong/git/background.lock
 }
 
+# The first grant changes nothing, so the lock depends on no file for the next three.
+begin_without_dependencies() {
+    begin
+    locked a true
+}
+
 locked() { # locked FOLDER SCRIPT [OPTION...]
     (cd "$1" && strata lock numbers "${@:3}" -- sh -c "$2")
 }

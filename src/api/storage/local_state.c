@@ -76,7 +76,8 @@ static const struct st_local_row in_state[] = {
     {"views/strata-* views/ended-exceptions views/rules-changed project-rules", ST_COPY, ST_NO_TEXT,
      "Rules that are not in `.git/info` yet, because of a restore or a sandbox; exceptions that `track` has ended; "
      "a mark that a linked worktree has changed rules."},
-    {"views/private* views/grants/", ST_OMIT, ST_NO_TEXT, "Fingerprints of private files; since when this machine has its open grants."},
+    {"views/private* views/grants/ views/refused/", ST_OMIT, ST_NO_TEXT,
+     "Fingerprints of private files; since when this machine has its open grants; which it was refused."},
     {"memory-requests/ memory-mirrors/ memory-too-long/", ST_COPY, ST_NO_TEXT,
      "Which clone has [which project's memory](project-memory.md), and which combined index is too long."},
 

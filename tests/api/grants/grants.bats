@@ -62,7 +62,7 @@ end_mcp() {
 }
 
 @test "in a linked worktree, both sides hear of committed and new files" {
-    begin
+    begin_without_dependencies
     git -C a commit -qm one
     git -C a worktree add -q ../linked
     gives "" locked linked true
@@ -78,7 +78,7 @@ end_mcp() {
 
 @test "both sides hear how many files are missing" {
     for i in {10..39}; do put "a/spool/job-$i.md" "job $i"; done
-    begin
+    begin_without_dependencies
     run -0 --separate-stderr locked a 'rm spool/* count.txt'
     same "$(count_named "$stderr")" 30
     run -0 --separate-stderr locked b true
@@ -141,7 +141,7 @@ end_mcp() {
 
 @test "a file on hold is named to both sides, until it has followed" {
     put a/old.md note
-    begin
+    begin_without_dependencies
     echo "$TOKEN" >>a/old.md
     syncs a
     sleep 0.1
@@ -160,7 +160,7 @@ end_mcp() {
 
 @test "a file that is still open is named to both sides" {
     [ "$(uname)" = Linux ] && ! strata --version --json | grep -q portable || skip "this build cannot tell"
-    begin
+    begin_without_dependencies
     mkfifo stop
     run -0 --separate-stderr locked a 'exec 5>count.txt; printf 1 >&5; setsid cat ../stop >/dev/null 2>&1 3>&- &'
     has "$stderr" "did not follow the release: count.txt (still open for writing)"
@@ -170,7 +170,7 @@ end_mcp() {
 }
 
 @test "a holder hears that its own file is on hold, and lacks an edit" {
-    begin
+    begin_without_dependencies
     echo "$TOKEN" >>b/count.txt
     syncs b
     locked a "$COUNT"
@@ -179,7 +179,7 @@ end_mcp() {
 }
 
 @test "if the host declines a file, the release goes alone, and both sides hear of it" {
-    begin
+    begin_without_dependencies
     hub_scans_for forbidden
     run -0 --separate-stderr locked a 'echo forbidden >count.txt'
     has "$stderr" "warning: changed files did not follow the release: count.txt; the remote"

@@ -93,7 +93,7 @@ pending_count() { # pending_count FOLDER
 
 @test "if no shared file is left, the deletions are held" {
     fill_outbox
-    begin
+    begin_without_dependencies
     run -0 --separate-stderr locked a 'rm -r outbox count.txt'
     has "$stderr" "did not follow the release"
     run -0 --separate-stderr locked b 'ls outbox | wc -l'

@@ -152,11 +152,11 @@ hold() { # a script that puts the counter on hold
     try 6 -C b op begin --key count.txt
     run -0 strata -C b mcp --agent ann <<'END'
 {"jsonrpc":"2.0","id":1,"method":"initialize","params":{"protocolVersion":"2025-06-18","capabilities":{},"clientInfo":{"name":"t","version":"1"}}}
-{"jsonrpc":"2.0","id":2,"method":"tools/call","params":{"name":"op","arguments":{"action":"begin","key":"./count.txt","what":"count"}}}
+{"jsonrpc":"2.0","id":2,"method":"tools/call","params":{"name":"once_begin","arguments":{"key":"./count.txt","what":"count"}}}
 END
     has "$output" "depends on count.txt"
 
-    run -0 env -C b STRATA_BIN="$STRATA" PYTHONPATH="$BATS_TEST_DIRNAME/../../../modules/python" python3 -Bc 'import strata
+    run -0 env -C b PATH="${STRATA%/*}:$PATH" PYTHONPATH="$BATS_TEST_DIRNAME/../../../modules/python" python3 -Bc 'import strata
 try:
     with strata.lock("count.txt"): print("started")
 except strata.StrataError as error: print(error.code)'

@@ -71,8 +71,7 @@ lost_race() {
     on_next_pushes push 'pass_time 21; exec sleep 60'
     run -0 --separate-stderr locked a "$COUNT" --wait 1s
     has "$stderr" "did not follow the release: count.txt"
-    run -0 --separate-stderr locked b true
-    has "$stderr" "changes on a did not follow"
+    refuses "count.txt (on a: not sent)" numbers b
 }
 
 @test "what a release names is not in the log of operations, and outlasts an archive" {
@@ -85,13 +84,14 @@ lost_race() {
     has "$stderr" "did not follow the release: key.md"
 
     on b
-    try 0 lock numbers -- true
+    try 116 lock numbers -- true
     same "$(cat count.txt)" 1
     try 0 log --ops --json
-    run ! grep -F strata:records <<<"$output"
+    run ! grep -E "strata:(records|files)" <<<"$output"
     try 0 audit
     archive_all
 
-    try 0 lock numbers -- true
-    has "$stderr" "did not follow: key.md (on a: "
+    rm -r .git/strata/views/refused
+    try 116 lock numbers -- true
+    has "$stderr" "depends on key.md (on a: "
 }

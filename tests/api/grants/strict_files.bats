@@ -41,7 +41,7 @@ load ../../support/clock
 }
 
 @test "--strict-files: a change that cannot follow fails both holders, until it has followed" {
-    begin
+    begin_without_dependencies
     gives 1 locked a "$COUNT" --strict-files
     run -113 --separate-stderr locked a "echo $TOKEN >>count.txt; exit 7" --strict-files
     has "$stderr" "the command has run (exit code 7)"
@@ -66,7 +66,7 @@ load ../../support/clock
 }
 
 @test "--strict-files: retiring a machine that is gone ends the wait for its file" {
-    begin
+    begin_without_dependencies
     run -0 locked a "echo $TOKEN >>count.txt"
     syncs a
     run -116 --separate-stderr locked b true --strict-files
@@ -76,7 +76,7 @@ load ../../support/clock
 }
 
 @test "--strict-files: declined edits count also after a day" {
-    begin
+    begin_without_dependencies
     syncs a
     hub_scans_for forbidden
     run -113 locked a 'echo forbidden >count.txt' --strict-files
@@ -111,7 +111,7 @@ load ../../support/clock
 }
 
 @test "--strict-files in CI: a job must share the folder, and what it leaves behind blocks only until a plain run" {
-    begin
+    begin_without_dependencies
     git -C a commit -qm one && git -C a push -q
     job j --ephemeral
     try 116 lock numbers --strict-files -- true
@@ -152,18 +152,6 @@ load ../../support/clock
         { locked $folder "$next" --strict-files && locked $folder "$next" --strict-files; } >>$folder/ids.log
     done
     same "$(paste -sd' ' a/ids.log)" '0 1 2 3 4 5 6'
-}
-
-@test "a standard input that the previous holder has changed or deleted is named" {
-    begin
-    gives 0 locked b cat --strict-files <b/count.txt
-    gives 1 locked a "$COUNT"
-    run -116 --separate-stderr locked b cat --strict-files <b/count.txt
-    has "$stderr" 'the standard input did not follow: count.txt'
-
-    locked b 'rm count.txt; echo x >other.txt'
-    run -0 --separate-stderr strata -C a once --key read -- cat <a/count.txt
-    has "$stderr" 'the standard input did not follow: count.txt'
 }
 
 @test "a job hears that it has pulled and removed a file that was never shared" {

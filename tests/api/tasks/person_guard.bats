@@ -75,7 +75,7 @@ refused_everywhere() {
 }
 
 @test "an agent cannot answer a case, or take an answer back" {
-    for entity in strata:accepted-failures strata:budget-warnings strata:other-copy-decides; do
+    for entity in strata:accepted-failures strata:budget-warnings strata:other-copy-decides strata:grant-answers; do
         person 0 fact set "$entity" 1 pat
         refused_everywhere "$entity" 1 ann
     done

@@ -13,7 +13,7 @@
 
 static const struct cli_option opt_strict_files = {
     "--strict-files", 0, NULL,
-    "fail if a shared file of the previous holder is missing, or a change cannot follow", 0};
+    "fail if any shared file is outdated, or if any change cannot follow", 0};
 
 struct holding {
     struct cli *c;
@@ -159,18 +159,20 @@ const struct cli_command cli_lock_commands[] = {
      "holders have written, on any machine. To guard a file, name the lock after the file's path "
      "from the top of the folder, so that all agents choose the same name.\n\n"
      "A file cannot follow if it is on hold, is still open for writing, or is declined by the host. "
-     "Then both holders get a warning, and go on. Databases, dot files and files named like "
-     "credentials are never shared, so the holder that changes one gets a warning. With "
-     "--strict-files, each of these warnings is an error. A holder that is killed or loses its "
-     "lease releases nothing, so its edits may come later.\n\n"
+     "The command does not start if it depends on such a file: the lock is named after it, it is "
+     "the standard input, or it changed during each of the lock's last three grants. Other files "
+     "only give a warning. With --strict-files, each warning is an error.\n\n"
+     "If a holder dies, the file that names its lock is in doubt until that machine has synced. "
+     "A lock that is named after a file that is never shared, such as a database, works on one "
+     "machine. In both cases, an operator can decide otherwise in `strata pending`.\n\n"
      "A descendant that left the group keeps running. It can check STRATA_FENCE in its "
      "environment, a token that only grows (see `strata help fence`).\n\n"
-     "Without --wait, Strata does not wait for the lock. The exit code is the command's own, or one "
+     "Without --wait, Strata waits for neither the lock nor a file. The exit code is the command's own, or one "
      "of these. 113: the command has run, but the lock was lost, or with --strict-files its changes "
-     "did not follow. 115: waiting timed out. 116: the command has not run, because the ledger or, "
-     "with --strict-files, a file is unavailable.",
+     "did not follow. 115: waiting timed out. 116: the command has not run, because the ledger is "
+     "unavailable, or a file is outdated.",
      {{"strata lock deploy --wait 10s -- ./deploy.sh", "one at a time"},
-      {"strata lock data/next-id.txt --wait 1m --strict-files -- ./invoice.sh", "never with an outdated file"}},
+      {"strata lock data/next-id.txt --wait 1m -- ./invoice.sh", "never with an outdated file"}},
      cmd_lock, CLI_WRAPS | CLI_AWAITS_WORK},
     {0},
 };

@@ -21,4 +21,16 @@ def each_holder_reads_what_the_last_one_wrote(site: Site) -> None:
     assert numbers == list(range(1, 13)), numbers
 
 
-run(each_holder_reads_what_the_last_one_wrote)
+def the_service_ends_the_doubt_about_a_dead_holder(site: Site) -> None:
+    desk, pi = cluster_of(site, "desk", "pi")
+    (desk.root / "count.txt").write_text("0\n")
+    for machine in desk, pi:
+        done(machine.strata("track", "./", "--all"))
+    wait_for("the file", (pi.root / "count.txt").exists)
+
+    done(desk.strata("lock", "acquire", "count.txt", "--ttl=2s", *PATIENT))
+    (desk.root / "count.txt").write_text("1\n")
+    assert done(pi.strata("lock", "count.txt", *PATIENT, "--", "sh", "-c", COUNT)).strip() == "2"
+
+
+run(each_holder_reads_what_the_last_one_wrote, the_service_ends_the_doubt_about_a_dead_holder)
