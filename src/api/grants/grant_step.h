@@ -9,7 +9,7 @@
  * wait is for the grant itself. */
 #define ST_GRANT_WAIT_MS 10000
 
-/* What the earlier grants of a lock or key have shown; see dependencies.h. */
+/* What the earlier grants of a lock or key have shown; see needed_files.h. */
 struct st_grant_history {
     struct st_buf note;
     struct st_str streaks; /* lent by the note */
@@ -37,6 +37,8 @@ struct st_grant_step {
 
     /* Of a release. */
     bool has_run; /* the holder has had the grant in this replica, and was free to start */
+    bool
+        is_withheld; /* the remote is public, so neither records nor the names of files may leave */
     uint64_t token, held_ms;
     struct st_buf changed; /* the files that have changed during the grant, each with a NUL */
 };

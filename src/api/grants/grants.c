@@ -7,7 +7,7 @@
  *   before a release   the edits are recorded, and the entry names the last record (before_release.c)
  *   after a grant      the named records are awaited, and the files are written (after_grant.c)
  *
- * If a lock or key depends on a file (dependencies.c) that has not followed (outdated_files.c), its grant is given
+ * If a lock or key depends on a file (needed_files.c) that has not followed (outdated_files.c), its grant is given
  * back at once. For any other file, the grant stands with a warning. A release always stands.
  *
  * The caller of st_lib_submit() has borrowed from its handle. So all work is done with a second one.
@@ -18,9 +18,9 @@
 #include "api/files/list/worktree.h"
 #include "api/grants/after_grant.h"
 #include "api/grants/before_release.h"
-#include "api/grants/dependencies.h"
 #include "api/grants/file_warning.h"
 #include "api/grants/local_changes.h"
+#include "api/grants/needed_files.h"
 #include "api/grants/outdated_files.h"
 #include "api/grants/redirections.h"
 #include "api/grants/withheld_texts.h"
@@ -174,9 +174,14 @@ static int submit_release(strata *s, const struct st_command *release, struct st
 
     ST_AUTO(st_buf_release) struct st_buf history = st_buf_new();
     struct st_dot record = st_release_last_change(&step);
+    bool has_news = record.counter != 0 || step.changed.n > 0;
+    step.is_withheld = has_news && st_ledger_has_public_hold(s, ST_PROBE_IF_UNKNOWN);
     if (step.has_run)
         st_grant_history_write(&step, record, &history);
-    int code = submit_with_notes(&step, record, st_buf_str(&history), commands, count, results);
+
+    /* The next holder would wait in vain for a record that a hold keeps here. */
+    struct st_dot awaited = step.is_withheld ? (struct st_dot){0} : record;
+    int code = submit_with_notes(&step, awaited, st_buf_str(&history), commands, count, results);
     if (code == STRATA_OK && record.counter != 0)
         st_release_warn_of_unsent(&step, record);
 

@@ -5,7 +5,7 @@
 #include "api/files/git/directory_questions.h"
 #include "api/files/git/head_files.h"
 #include "api/files/list/linked_worktree.h"
-#include "api/grants/dependencies.h"
+#include "api/grants/needed_files.h"
 #include "api/internal/file_history.h"
 #include "api/internal/front_sharing.h"
 #include "api/internal/run_sharing.h"

@@ -7,7 +7,7 @@
 #include "api/grants/redirections.h"
 
 #include "api/files/disk/displaced.h"
-#include "api/grants/dependencies.h"
+#include "api/grants/needed_files.h"
 #include "api/internal/run_sharing.h"
 #include "base/os/this_process.h"
 #include "base/os/utf8_snprintf.h"

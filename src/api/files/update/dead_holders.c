@@ -3,28 +3,26 @@
 
 #include "api/coordination/ledger_access.h"
 #include "api/facts/facts.h"
-#include "api/files/recording/appending.h"
 #include "api/files/rules/stuck_files.h"
 #include "api/files/update/files_update.h"
 #include "api/internal/run_sharing.h"
 #include "base/os/utf8_snprintf.h"
-#include "engine/eventual/tracked_text_presence.h"
 #include "engine/strong/ledger/ledger_notes.h"
 
 #include <inttypes.h>
 
-#define ENTITY     ST_FILE_DATA_PREFIX "dead-holders"
-#define TOKEN_SIZE 24
+#define ATTRIBUTE      "recorded-%" PRIu64
+#define ATTRIBUTE_SIZE 32
 
 bool st_dead_holder_is_settled(strata *s, uint64_t token)
 {
-    char name[TOKEN_SIZE];
-    st_format_whole(name, sizeof name, "%" PRIu64, token);
+    char name[ATTRIBUTE_SIZE];
+    st_format_whole(name, sizeof name, ATTRIBUTE, token);
     if (st_lib_begin(s) != STRATA_OK)
         return false;
 
     struct st_attribute fact;
-    bool is_settled = st_fact_read(s, ENTITY, name, &fact) == ST_OK && fact.present;
+    bool is_settled = st_fact_read(s, ST_REPLICAS_ENTITY, name, &fact) == ST_OK && fact.present;
     st_lib_end(s);
     return is_settled;
 }
@@ -50,16 +48,14 @@ static void settle_if_own(void *arg, const struct st_dead_holder *holder)
     if (code != STRATA_OK || !is_recorded(s, holder->path))
         return;
 
-    char name[TOKEN_SIZE];
-    st_format_whole(name, sizeof name, "%" PRIu64, holder->token);
-    struct st_op op = {.kind = ST_OP_SET,
-                       .entity = ST_STR(ENTITY),
-                       .attribute = st_str_of(name),
-                       .value = ST_STR("recorded")};
-    struct st_file_ops ops = {0};
-    if (st_file_ops_add(&ops, ST_STR(""), &op, NULL, 0))
-        (void)st_files_write(s, &ops); /* after a failure, the next call tries again */
-    st_file_ops_release(&ops);
+    char name[ATTRIBUTE_SIZE];
+    st_format_whole(name, sizeof name, ATTRIBUTE, holder->token);
+    strata_op op = {.kind = STRATA_SET,
+                    .entity = ST_REPLICAS_ENTITY,
+                    .attribute = name,
+                    .value = "yes",
+                    .value_size = STRATA_NUL};
+    (void)strata_write(s, &op, 1, 0, NULL, NULL); /* after a failure, the next call tries again */
 }
 
 void st_dead_holders_settle(strata *s)

@@ -2,7 +2,7 @@
  * dead_holders.h - the holders of locks that have died with a shared file.
  *
  * Such a holder may have changed the file, and no release has carried that. Only its machine can tell. So that
- * machine records its edits, and then sets the holder's fencing token as an attribute of "file:.strata/dead-holders".
+ * machine records its edits, and then sets the attribute "recorded-<fencing token>" of ST_REPLICAS_ENTITY.
  * A replica's records arrive in order, so whoever has that attribute has the edits.
  */
 #ifndef ST_DEAD_HOLDERS_H

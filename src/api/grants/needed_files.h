@@ -1,5 +1,5 @@
 /*
- * dependencies.h - the files that a lock or key depends on.
+ * needed_files.h - the files that a lock or key depends on.
  *
  * What the earlier grants have shown is a note in the ledger. It travels in the entry of a release, so it costs
  * no push, and arrives even if the host declines the edits. Its lines are:
@@ -9,8 +9,8 @@
  *
  * The first line ends with a newline only once a grant has counted.
  */
-#ifndef ST_DEPENDENCIES_H
-#define ST_DEPENDENCIES_H
+#ifndef ST_NEEDED_FILES_H
+#define ST_NEEDED_FILES_H
 
 #include "api/grants/dependence.h"
 #include "api/grants/grant_step.h"

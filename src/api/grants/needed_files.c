@@ -1,5 +1,5 @@
-/* dependencies.c - see dependencies.h. */
-#include "api/grants/dependencies.h"
+/* needed_files.c - see needed_files.h. */
+#include "api/grants/needed_files.h"
 
 #include "api/facts/facts.h"
 #include "api/files/list/worktree.h"
@@ -216,7 +216,8 @@ static bool add_streaks(const struct st_grant_step *step, struct st_buf *lines)
     }
     for (struct st_str rest = st_buf_str(&step->changed); rest.n > 0;) {
         const char *changed = st_take_until(&rest, '\0').p;
-        if (lines->n < NOTE_SIZE_MAX && st_grant_streak(step, changed) == 0)
+        bool may_be_added = !step->is_withheld && lines->n < NOTE_SIZE_MAX;
+        if (may_be_added && st_grant_streak(step, changed) == 0)
             add_streak(lines, next_streak(step, 0, true), changed);
         is_needed = is_needed || st_next_grant_needs(step, changed);
     }
