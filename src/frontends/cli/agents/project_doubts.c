@@ -69,7 +69,7 @@ struct evidence_search {
     struct cli *c;
     const struct clone *clone;
     struct st_file_info project; /* of its folder, which may be older than its repository */
-    struct st_file_info state;
+    struct st_file_info setup;   /* of the folder that `share --clients` has made */
     const char *rival;
     bool has_earlier_session;
 };
@@ -94,7 +94,7 @@ static int is_older_than_setup(void *arg, const char *name)
 {
     const struct evidence_search *search = arg;
     struct st_pathname note = st_path_in(search->clone->project.memory, "%s", name);
-    return (uint64_t)st_file_mtime_ns(note.text) < search->state.birth_ns;
+    return (uint64_t)st_file_mtime_ns(note.text) < search->setup.birth_ns;
 }
 
 static const char *find_doubt_without_note(struct evidence_search *search)
@@ -113,9 +113,9 @@ static const char *find_doubt_without_note(struct evidence_search *search)
         return EARLIER;
 
     /* Claude Code deletes old transcripts. But a note from before the setup is not that of a project from after it. */
-    (void)st_env_posix()->stat(NULL, st_path_in(clone->root, ".git/strata").text, &search->state);
+    (void)st_env_posix()->stat(NULL, st_path_in(clone->root, ST_LINKED).text, &search->setup);
     bool has_earlier_note =
-        search->state.birth_ns < search->project.birth_ns &&
+        search->setup.birth_ns < search->project.birth_ns &&
         st_env_posix()->list(NULL, clone->project.memory, is_older_than_setup, search) > 0;
     return has_earlier_note ? EARLIER : "";
 }
