@@ -85,7 +85,7 @@ COMMANDS = [
      "strata run -c night -- sh -c 'echo $T; touch bad'; strata show $n --json | grep -q '[*][*][*][*]'"),
     ("undo", 4, "n=$(strata add five -c day) && strata run -c day -- touch good; strata undo $n --again --comment @"),
     ("plan", 0, """echo '{"tasks":[{"id":1,"title":"use @","lines":1}]}' >answer; """
-                "strata plan 'a good idea' --yes -- cat $PWD/answer; strata list | grep -q 'use [*]'"),
+                "echo 'Build a shop.' >idea.md; strata plan idea.md --yes -- cat $PWD/answer; strata list | grep -q 'use [*]'"),
 ]
 
 # These record no text of their caller, or only names that are recorded already.

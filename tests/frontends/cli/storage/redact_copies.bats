@@ -128,7 +128,7 @@ load secrets
 
 @test "a staged view with an escaped value is named until it is staged again" {
     clones
-    local value='Zq7xK9*_|mWp2Lr5'
+    local value='Zq7xK9*_|abc1235'
     strata fact set db password "$value"
     strata view add facts
     git add -f FACTS.md
