@@ -13,6 +13,7 @@ library_sources += files(
   'task_claims.c',
   'task_commits.c',
   'task_concurrency_limit.c',
+  'task_deleted_lines.c',
   'task_describe.c',
   'task_draft.c',
   'task_duplicates.c',

@@ -18,6 +18,7 @@
  */
 #include "api/handle/background_wake.h"
 #include "api/handle/ephemeral_writing.h"
+#include "api/tasks/task_deleted_lines.h"
 #include "api/tasks/task_duplicates.h"
 #include "api/tasks/task_if_failed.h"
 #include "api/tasks/task_unclear_dependencies.h"
@@ -35,7 +36,7 @@ struct claim_change {
     struct st_claim_kept kept;
     /* What the log says. */
     bool awaited; /* it lacks the change, which another machine is to mirror */
-    bool due, finished, open, is_part;
+    bool due, finished, open, is_part, is_deleted;
     strata_rules rules;
     uint64_t retries;
     const char *done_state;   /* what a rule of landing makes of "done", */
@@ -126,6 +127,10 @@ static enum st_code is_finished(strata *s, const char *entity, struct st_dot mir
         *out = *out ||
                (a.items[i].kind == ST_ITEM_VALUE && st_dot_compare(a.items[i].dot, mirror) != 0 &&
                 st_task_finished(st_task_state_of(a.items[i].value)));
+
+    /* A deleted line does not cancel claimed work, so the outcome replaces that state. */
+    if (*out && a.count == 1)
+        *out = !st_line_was_deleted_by(s, entity, a.items[0].dot);
     return code;
 }
 
@@ -177,6 +182,7 @@ static int look_at(strata *s, struct claim_change *c, uint64_t patience_ms)
     if (code == ST_OK && c->due && st_task_summary(s, c->entity, &t) == ST_OK) {
         c->open = t.state == ST_TASK_OPEN;
         c->is_part = t.parent.n > 0;
+        c->is_deleted = t.state == ST_TASK_CANCELLED && !c->finished;
     }
     return st_task_code(s, code);
 }
@@ -196,7 +202,7 @@ static int look_at_all(strata *s, struct claim_changes *c, bool *any)
 /* A record that is being built. */
 struct outcome_record {
     const char *entity;
-    struct st_op ops[7];
+    struct st_op ops[8];
     size_t count;
     char origin[24 + ST_AGENT_SIZE_MAX];
     char position[24], retries[24], not_before[ST_TIME_SIZE];
@@ -249,6 +255,8 @@ static void add_outcome(struct outcome_record *t, const struct claim_change *c)
         if (review)
             add_op(t, "submitted", st_task_submitter(k->by.p));
     }
+    if (c->is_deleted)
+        add_op(t, "reason", ST_STR(""));
     add_end(t, done ? "result" : "reason", k->result, c->finished);
 }
 
@@ -532,6 +540,8 @@ int st_task_settle(strata *s)
         code = st_task_reports_decide(s);
     if (code == STRATA_OK)
         code = st_task_mirror_all(s);
+    if (code == STRATA_OK)
+        code = st_deleted_lines_follow_claims(s);
     if (code == STRATA_OK && due.twins)
         code = st_twins_follow_claims(s);
     if (st_task_undecided(s, code)) {

@@ -377,7 +377,8 @@ static int follow_record(strata *s, const struct task_update *u)
         st_task_open_fallbacks(s, u->entity);
     if (u->state != ST_TASK_CANCELLED || !u->group)
         return STRATA_OK;
-    return st_lib_after_write(s, st_task_cancel_parts(s, u->entity), "the group is cancelled",
+    return st_lib_after_write(s, st_task_cancel_parts(s, u->entity, u->change->reason),
+                              "the group is cancelled",
                               "cancel it again, for its remaining subtasks");
 }
 

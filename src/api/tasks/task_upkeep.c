@@ -6,6 +6,7 @@
  * ahead, the start is 0 until the task no longer waits.
  */
 #include "api/tasks/task_cancel_undo.h"
+#include "api/tasks/task_deleted_lines.h"
 #include "api/tasks/tasks.h"
 
 #include <inttypes.h>
@@ -95,12 +96,13 @@ static int read_next(strata *s, void (*list)(struct st_buf *, struct st_str), co
 
 #define CANCELLED_WITH "its group %s was cancelled"
 
-int st_task_cancel_parts(strata *s, const char *group)
+int st_task_cancel_parts(strata *s, const char *group, const char *why)
 {
-    char part[ST_NUMBERED_SIZE + 1] = "", reason[ST_NUMBERED_SIZE + 32];
+    char part[ST_NUMBERED_SIZE + 1] = "", reason[ST_NUMBERED_SIZE + 64];
     struct st_task t = {0};
     int code;
-    snprintf(reason, sizeof reason, CANCELLED_WITH, group + 1);
+    const char *cause = st_reason_is_deleted_line(st_str_of(why)) ? ": " ST_LINE_DELETED : "";
+    snprintf(reason, sizeof reason, CANCELLED_WITH "%s", group + 1, cause);
     while ((code = read_next(s, st_task_key_parts, group, part, &t)) == STRATA_OK &&
            part[0] != '\0') {
         if (!st_task_settled(&t))
@@ -116,7 +118,8 @@ static int reopen_part(strata *s, const char *part, const char *reason)
     char entity[ST_NUMBERED_SIZE + 1];
     strata_task t;
     int code = st_task_look(s, part, entity, &t);
-    if (code != STRATA_OK || strcmp(t.reason, reason) != 0 || st_task_is_called_off(&t))
+    if (code != STRATA_OK || !st_text_starts(st_str_of(t.reason), reason) ||
+        st_task_is_called_off(&t))
         return code;
     if (t.group) /* so a cycle of groups ends here */
         code = st_task_note(s, part, "reason", ST_STR(""));

@@ -355,7 +355,8 @@ int st_at_once_check_others(strata *s, const char *entity, uint64_t spare);
 
 /* Finishes and reopens groups, and ends the attempts that have run out of time. */
 int st_task_upkeep(strata *s);
-int st_task_cancel_parts(strata *s, const char *group);
+/* `why` is the reason of the group, or NULL. */
+int st_task_cancel_parts(strata *s, const char *group, const char *why);
 /* Opens the parts that were cancelled with the group. */
 int st_task_reopen_parts(strata *s, const char *group);
 /* The value of `submitted` for an agent, which may have no name. */

@@ -59,6 +59,7 @@ struct queue_edit {
     struct st_task_line before;
     struct st_queue_task now;
     bool loose; /* the line was rewritten: omitted marks keep their values */
+    bool is_deleted;
 };
 
 static bool ends(struct st_str word)
@@ -68,7 +69,10 @@ static bool ends(struct st_str word)
 
 static void wish(const struct queue_edit *q, enum st_wish_kind kind, struct st_str value)
 {
-    st_view_wish_add(q->call, (struct st_wish){.kind = kind, .entity = q->entity, .value = value});
+    st_view_wish_add(q->call, (struct st_wish){.kind = kind,
+                                               .entity = q->entity,
+                                               .value = value,
+                                               .line_is_deleted = q->is_deleted});
 }
 
 static bool differs(const struct queue_edit *q, struct st_str before, struct st_str after)
@@ -163,7 +167,7 @@ static void write_state(const struct queue_edit *q, struct st_str is)
 static void apply_changed(struct st_view_call *c, const struct st_edit *e,
                           const struct st_task_line *after)
 {
-    struct queue_edit q = {.call = c, .edit = e};
+    struct queue_edit q = {.call = c, .edit = e, .is_deleted = after == NULL};
     if (!st_queue_line_parse(e->before, &c->before, &q.before))
         return;
     q.entity = st_queue_entity(c, q.before.seq);

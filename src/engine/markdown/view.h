@@ -159,6 +159,7 @@ struct st_wish {
     struct st_str value;      /* depend: on which number or key; state: a word */
     struct st_task_line line; /* add: the key names the task; seq is the author's label */
     struct st_str data;       /* add */
+    bool line_is_deleted;     /* state */
 };
 
 struct st_file_ops {

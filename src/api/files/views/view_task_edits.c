@@ -12,6 +12,7 @@
 #include "api/files/recording/appending.h"
 #include "api/files/views/view_holds.h"
 #include "api/internal/saved_outcomes.h"
+#include "api/tasks/task_deleted_lines.h"
 #include "api/tasks/task_unclear_dependencies.h"
 
 #include <stdio.h>
@@ -233,23 +234,30 @@ static int depend(struct task_edits *w, const char *entity, struct st_str name)
     return strata_task_depend(w->s, entity + 1, fits.p, false, NULL);
 }
 
-static int update_state(strata *s, const char *id, const char *word)
+static int update_state(strata *s, const char *id, const char *word, const char *reason)
 {
     strata_task_change change = {.size = sizeof change,
                                  .state = word,
+                                 .reason = reason,
                                  .priority = STRATA_PRIORITY_NONE,
                                  .not_before_ms = UINT64_MAX};
     return strata_task_update(s, id, &change, 0);
 }
 
-/* A missing line does not cancel a task that an agent has claimed. */
-static int cancel(struct task_edits *w, const char *entity)
+/* Only its holder may cancel a claimed task in the file, and only by saying so in its line. */
+static int cancel(struct task_edits *w, const struct st_wish *x)
 {
-    const struct st_held_one *held = st_task_holder(w->s, st_str_of(entity));
-    if (held == NULL || st_lib_is_caller(w->s, held->holder, !held->is_in_other_clone))
-        return update_state(w->s, entity + 1, "cancelled");
-    return st_lib_fail(w->s, ST_CONFLICT,
-                       "claimed by %s, so not cancelled; `strata cancel` does it", held->holder);
+    strata *s = w->s;
+    const struct st_held_one *held = st_task_holder_within(s, x->entity.p);
+    bool is_by_holder = held != NULL && !x->line_is_deleted &&
+                        st_lib_is_caller(s, held->holder, !held->is_in_other_clone);
+    if (held != NULL && !is_by_holder)
+        return st_lib_fail(s, ST_CONFLICT,
+                           "claimed by %s, so not cancelled; `strata cancel` does it",
+                           st_agent_shown(held->holder));
+
+    return update_state(s, x->entity.p + 1, "cancelled",
+                        x->line_is_deleted ? ST_LINE_DELETED : NULL);
 }
 
 /* Under a rule of landing, to finish a task hands in this tree's HEAD. But Git brings the ticks of others
@@ -280,14 +288,14 @@ static int tick(struct task_edits *w, const strata_task_end *end)
                        end->id);
 }
 
-static int set_state(struct task_edits *w, const char *entity, const char *word)
+static int set_state(struct task_edits *w, const struct st_wish *x)
 {
-    enum st_task_state state = st_task_state_of(st_str_of(word));
-    const char *id = entity + 1;
+    enum st_task_state state = st_task_state_of(x->value);
+    const char *id = x->entity.p + 1, *word = x->value.p;
     const char *commit = w->ops->is_from_other_clone ? "" : NULL; /* none, or HEAD */
     strata_task_end end = {.size = sizeof end, .id = id, .state = word, .commit = commit};
     if (state == ST_TASK_CANCELLED)
-        return cancel(w, entity);
+        return cancel(w, x);
     if (state == ST_TASK_DONE)
         return tick(w, &end);
     if (st_task_finished(state))
@@ -301,7 +309,7 @@ static int set_state(struct task_edits *w, const char *entity, const char *word)
                            id);
 
     int code = strata_task_reopen(w->s, id, NULL);
-    return code == STRATA_OK && state == ST_TASK_HELD ? update_state(w->s, id, word) : code;
+    return code == STRATA_OK && state == ST_TASK_HELD ? update_state(w->s, id, word, NULL) : code;
 }
 
 /* A line counts as a whole. So if its fields were refused, its wishes are too. */
@@ -330,7 +338,7 @@ static int carry_out(struct task_edits *w)
     for (size_t i = 0; code == STRATA_OK && i < w->ops->wish_count; i++) {
         const struct st_wish *x = &w->ops->wishes[i];
         if (x->kind == ST_WISH_STATE && !is_left_out(w, x))
-            code = refusal(w, set_state(w, x->entity.p, x->value.p), x->entity.p + 1);
+            code = refusal(w, set_state(w, x), x->entity.p + 1);
     }
     return code;
 }

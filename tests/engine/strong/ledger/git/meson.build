@@ -12,6 +12,7 @@ command_tests += {
   'git-ledger-dead-jobs': files('dead_jobs.bats'),
   'git-ledger-hosts': files('hosts.bats'),
   'git-ledger-crontab': files('crontab.bats'),
+  'git-ledger-deleted-lines': files('deleted_lines.bats'),
   'git-ledger-time': files('time.bats'),
   'git-ledger-identity': files('identity.bats'),
   'git-ledger-outcomes': files('outcomes.bats'),
