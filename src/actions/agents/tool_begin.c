@@ -69,6 +69,12 @@ static void say_repeat(FILE *f, const strata_operation *o)
     (void)fputs(". This is no error: treat the step as done. " NO_OTHER_WAY GO_ON, f);
 }
 
+/* Without --key-from, all arguments form the key. So a variant differs only in letter case. */
+static const char *shared_with_first(const struct listed_call *call)
+{
+    return call->rule.key_from[0] != '\0' ? call->rule.key_from : "words";
+}
+
 static void say_approval(FILE *f, const struct listed_call *call)
 {
     if (!call->is_variant) {
@@ -79,8 +85,8 @@ static void say_approval(FILE *f, const struct listed_call *call)
         return;
     }
 
-    (void)fprintf(f, "An earlier call had the same %s, but other arguments",
-                  out_excerpt(call->rule.key_from).text);
+    (void)fprintf(f, "An earlier call had the same %s, but other arguments or letter case",
+                  out_excerpt(shared_with_first(call)).text);
 
     strata_operation first;
     bool known = strata_op_get(call->hook->s, call->keys.first, &first) == STRATA_OK;
@@ -161,7 +167,8 @@ static const char *description_of(const struct listed_call *call)
     const strata_op_description *first;
     bool known = strata_op_describe(hook->s, call->keys.first, &first) == STRATA_OK;
     return action_format(hook, "[a second call with the same %s] %s\nThe first call, %s: %s",
-                         call->rule.key_from, text, call->keys.first, known ? first->command : "");
+                         shared_with_first(call), text, call->keys.first,
+                         known ? first->command : "");
 }
 
 /* A wrong guess costs no safety: a late report still ends the doubt. */
@@ -212,10 +219,16 @@ static int begin_operation(struct listed_call *call, bool is_variant)
 
 static int begin_call(struct listed_call *call)
 {
-    if (call->keys.variant_waits)
+    const char *doubt;
+    int code = tool_keys_find_doubt(call->hook, &call->use, &doubt);
+    if (code != STRATA_OK)
+        return code;
+    if (doubt != NULL)
+        call->keys.first = doubt;
+    else if (call->keys.variant_waits)
         return begin_operation(call, true);
 
-    int code = begin_operation(call, false);
+    code = begin_operation(call, false);
     while (code == STRATA_OK && call->answer.answer == STRATA_OP_PRUNED && call->keys.is_filtered) {
         tool_keys_skip(call->hook, &call->keys);
         code = begin_operation(call, false);

@@ -6,23 +6,33 @@
  *
  * SCOPE is "task-7", "job-HASH" for an occasion that the client names, or "any". A new round begins
  * if the client has denied all calls of the last one, or if the window of the scope "any" is over.
- * Callers that race arrive at the same round, so the ledger lets only one of them run.
+ * Callers that race arrive at the same round, so the ledger lets only one of them run. No window ends
+ * while a call is in doubt.
+ *
+ * The first HASH ignores letter case. So a call that differs only in that is a variant, and a question.
  *
  * If a call lacks an argument that the rule names, only a task or an occasion relates it to other calls.
  * So without those, HASH is of all its arguments, and only an exact repeat has the same key.
  */
 #include "actions/agents/tool_keys.h"
 
+#include "api/internal/once_keys.h"
 #include "api/internal/remote_ledger.h"
+#include "api/internal/workspace_format.h"
 #include "base/os/file_io.h"
+#include "base/util/text_scan.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <utf8proc.h>
 
 /* Leaves room in a key for the longest name of a task. The hash covers the whole name. Bytes. */
 #define NAME_IN_KEY_MAX 80
 /* The description of an operation may be cut, but not before this. Bytes. */
 #define DESCRIPTION_COMPARED 4096
+
+/* Before this format number, the hash of a key was of the arguments as they were written. */
+#define FORMAT_IGNORING_CASE 5
 
 #define TASK_SCOPE   "task-"
 #define FILTER_SCOPE "any"
@@ -39,6 +49,16 @@ char *tool_arguments_spelled(const json_t *arguments)
 static const char *hash_of(struct action_call *call, const char *text)
 {
     return action_format(call, "%016" PRIx64, st_checksum(text, strlen(text)));
+}
+
+static const char *case_folded(struct action_call *call, const char *text)
+{
+    uint8_t *folded = NULL;
+    (void)utf8proc_map((const uint8_t *)text, 0, &folded, UTF8PROC_NULLTERM | UTF8PROC_CASEFOLD);
+    out_need_memory(folded != NULL); /* JSON is valid UTF-8 */
+    const char *kept = action_format(call, "%s", (const char *)folded);
+    free(folded);
+    return kept;
 }
 
 /* A dot leads into an object, unless the argument has it in its name. NULL: the call lacks it. */
@@ -167,7 +187,7 @@ struct earlier_calls {
 
     uint64_t round;      /* the last one; 0: there is none */
     bool round_counts;   /* it has a call that the client did not deny */
-    bool round_is_open;  /* its first call waits, or still runs */
+    bool round_is_open;  /* its first call waits, or a call still runs or is in doubt */
     uint64_t latest_ms;  /* when a call last began */
     const char *variant; /* the key under which this call waits; NULL: none */
 };
@@ -196,12 +216,16 @@ static int note_earlier_call(void *arg, const strata_operation *o)
 
     /* A first call that was rejected never started, and holds for the window too. */
     uint64_t began_ms = is_first && o->started_ms == 0 ? o->proposed_ms : o->started_ms;
+    /* Whoever was blocked by a doubt tries again when an operator has settled it. */
+    if (o->started_ms != 0 && o->person[0] != '\0' && o->ended_ms > began_ms)
+        began_ms = o->ended_ms;
     if (began_ms > calls->latest_ms)
         calls->latest_ms = began_ms;
 
     if (round == calls->round) {
         calls->round_counts = true;
-        calls->round_is_open |= (is_first && waits) || o->state == STRATA_OP_EXECUTING;
+        calls->round_is_open |= is_first && waits;
+        calls->round_is_open |= o->state == STRATA_OP_EXECUTING || o->state == STRATA_OP_IN_DOUBT;
     }
     return 0;
 }
@@ -211,6 +235,7 @@ struct task_call_search {
     const char *prefix; /* up to the task */
     uint64_t latest_ms;
     const char *task;
+    bool is_in_doubt;
 };
 
 static int note_call_of_task(void *arg, const strata_operation *o)
@@ -220,16 +245,18 @@ static int note_call_of_task(void *arg, const strata_operation *o)
     if (!st_take_text(&rest, search->prefix))
         return 1;
 
-    if (o->started_ms > search->latest_ms && !tool_call_was_not_made(o)) {
+    search->is_in_doubt = o->state == STRATA_OP_IN_DOUBT;
+    bool is_latest = o->started_ms > search->latest_ms && !tool_call_was_not_made(o);
+    if (is_latest || search->is_in_doubt) {
         struct st_str task = st_take_until(&rest, ':');
         search->latest_ms = o->started_ms;
         search->task = action_format(search->call, "%.*s", (int)task.n, task.p);
     }
-    return 0;
+    return search->is_in_doubt;
 }
 
 /* An agent may have lost its claim, or not have taken the task yet. So a call without a task counts
- * for an unfinished task that has made it within the window. */
+ * for an unfinished task that has made it within the window, and for any task that has it in doubt. */
 static int find_task_with_call(struct action_call *call, const char *stem, uint64_t window_ms,
                                const char **id)
 {
@@ -245,7 +272,7 @@ static int find_task_with_call(struct action_call *call, const char *stem, uint6
 
     strata_task t;
     code = strata_task_get(call->s, search.task, &t);
-    if (code == STRATA_OK && !t.finished)
+    if (code == STRATA_OK && (!t.finished || search.is_in_doubt))
         *id = search.task;
     return code == STRATA_NOT_FOUND ? STRATA_OK : code;
 }
@@ -254,7 +281,7 @@ static int find_task_with_call(struct action_call *call, const char *stem, uint6
 
 /* "tool:NAME:HASH:" */
 static const char *stem_of(struct action_call *call, const struct tool_use *use,
-                           const strata_once_tool *rule)
+                           const strata_once_tool *rule, bool ignores_case)
 {
     char name[STRATA_ONCE_TOOL_SIZE];
     strata_once_tool_plain_name(use->name, name);
@@ -262,6 +289,8 @@ static const char *stem_of(struct action_call *call, const struct tool_use *use,
     const char *arguments = use->arguments;
     if (rule->key_from[0] != '\0')
         arguments = key_arguments_text(call, use, rule->key_from);
+    if (ignores_case)
+        arguments = case_folded(call, arguments);
     const char *hash = hash_of(call, action_format(call, "%s %s", name, arguments));
     return action_format(call, "tool:%.*s:%s:", NAME_IN_KEY_MAX, name, hash);
 }
@@ -284,11 +313,11 @@ static void set_round(struct action_call *call, struct tool_keys *keys, struct s
 }
 
 /* `task` is the caller's own, or NULL. */
-static int find_keys(struct action_call *call, const struct tool_use *use,
-                     const strata_once_tool *rule, const char *task, struct tool_keys *out)
+static int find_round(struct action_call *call, const struct tool_use *use,
+                      const strata_once_tool *rule, const char *task, const char *stem,
+                      struct tool_keys *out)
 {
     *out = (struct tool_keys){.arguments = use->arguments, .task = task};
-    const char *stem = stem_of(call, use, rule);
     const char *occasion = use->occasion;
 
     int code = STRATA_OK;
@@ -315,6 +344,21 @@ static int find_keys(struct action_call *call, const struct tool_use *use,
         out->variant_waits = true;
     }
     return code;
+}
+
+/* A round that began under the earlier format still holds under its own keys. */
+static int find_keys(struct action_call *call, const struct tool_use *use,
+                     const strata_once_tool *rule, const char *task, struct tool_keys *out)
+{
+    const char *literal = stem_of(call, use, rule, false);
+    const char *folded = stem_of(call, use, rule, true);
+    int code = find_round(call, use, rule, task, literal, out);
+    bool may_fold = st_format_number(call->s) >= FORMAT_IGNORING_CASE;
+    if (code != STRATA_OK || !may_fold || strcmp(literal, folded) == 0)
+        return code;
+
+    bool holds = out->variant_waits || st_operation_is_taken(call->s, out->first);
+    return holds ? STRATA_OK : find_round(call, use, rule, task, folded, out);
 }
 
 /* Whether exactly this call may have been made under these keys: for a task, or by 0.6.0. */
@@ -352,6 +396,32 @@ int tool_keys_find(struct action_call *call, const struct tool_use *use,
     strata_once_tool by_all_arguments = *rule;
     by_all_arguments.key_from = "";
     return find_keys(call, use, &by_all_arguments, NULL, out);
+}
+
+static int list_key(void *keys, const strata_operation *o)
+{
+    st_buf_add_item(keys, st_str_of(o->key));
+    return 0;
+}
+
+int tool_keys_find_doubt(struct action_call *call, const struct tool_use *use, const char **key)
+{
+    char name[STRATA_ONCE_TOOL_SIZE];
+    strata_once_tool_plain_name(use->name, name);
+    const char *prefix = action_format(call, "tool:%.*s:", NAME_IN_KEY_MAX, name);
+
+    ST_AUTO(st_buf_release) struct st_buf keys = st_buf_new();
+    int code = strata_op_each(call->s, STRATA_OP_IN_DOUBT, prefix, 0, list_key, &keys);
+    out_need_memory(!keys.failed);
+
+    *key = NULL;
+    for (struct st_str rest = st_buf_str(&keys); rest.n > 0 && *key == NULL;) {
+        struct st_str one = st_take_until(&rest, '\0');
+        if (st_text_starts(one, prefix) &&
+            st_operation_has_parameters(call->s, one.p, st_str_of(use->arguments)))
+            *key = action_format(call, "%s", one.p);
+    }
+    return code;
 }
 
 void tool_keys_skip(struct action_call *call, struct tool_keys *keys)

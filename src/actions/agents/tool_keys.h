@@ -30,6 +30,8 @@ bool tool_use_lacks_key(const struct tool_use *use, const strata_once_tool *rule
 /* Returns a code of strata.h. */
 int tool_keys_find(struct action_call *call, const struct tool_use *use,
                    const strata_once_tool *rule, struct tool_keys *out);
+/* The key under which exactly this call is in doubt, whatever its task or the rule was then. NULL: none. */
+int tool_keys_find_doubt(struct action_call *call, const struct tool_use *use, const char **key);
 /* For a filtered call whose first key was pruned: goes on to the next keys. */
 void tool_keys_skip(struct action_call *call, struct tool_keys *keys);
 

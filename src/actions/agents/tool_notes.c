@@ -122,15 +122,15 @@ static void end_in_doubt(strata *s, const json_t *note, struct st_str why)
     strata_output_end(output, false);
 }
 
-static void end_operation(struct action_call *call, const json_t *note)
+/* Fails only if a result is not recorded. The other outcomes are in doubt after an error, which is safe. */
+static int end_operation(struct action_call *call, const json_t *note)
 {
     const char *key = out_json_get(note, "key");
     struct st_str answer = action_value(call, &param_tool_answer)->text;
 
     switch (action_number(call, &param_tool_outcome, OUTCOME_FAILED)) {
     case OUTCOME_DONE:
-        (void)strata_op_report(call->s, key, token_of(note), answer.p, answer.n, -1);
-        break;
+        return strata_op_report(call->s, key, token_of(note), answer.p, answer.n, -1);
     case OUTCOME_DENIED:
         /* If the operation is in doubt already, the ledger keeps it so. */
         (void)strata_op_refuse(call->s, key, token_of(note),
@@ -139,17 +139,19 @@ static void end_operation(struct action_call *call, const json_t *note)
     default:
         end_in_doubt(call->s, note, answer);
     }
+    return STRATA_OK;
 }
 
 static int hook_end(struct action_call *call)
 {
     const char *path = note_path(call, action_text(call, &param_hook_note));
     json_auto_t *note = note_read(path);
-    if (note != NULL) {
-        end_operation(call, note);
-        (void)st_file_remove(path);
-    }
-    return action_pack(call, "{s:b}", "was_open", note != NULL);
+    if (note == NULL)
+        return action_pack(call, "{s:b}", "was_open", false);
+
+    int code = end_operation(call, note);
+    (void)st_file_remove(path);
+    return code == STRATA_OK ? action_pack(call, "{s:b}", "was_open", true) : code;
 }
 
 static int close_call(void *arg, const char *name)

@@ -11,6 +11,7 @@
 #include "api/coordination/unsent_results.h"
 #include "api/coordination/unstarted.h"
 #include "api/internal/job_evidence.h"
+#include "api/internal/once_keys.h"
 #include "base/os/trace.h"
 #include "engine/strong/ledger/ledger_notes.h"
 
@@ -474,6 +475,17 @@ enum st_pruned_outcome st_pruned_outcome(strata *s, const strata_op_request *req
     if (state != ST_OPERATION_COMMITTED || exit_code != 0)
         return ST_PRUNED_FAILURE;
     return parameters == propose.parameters[0] ? ST_PRUNED_SUCCESS : ST_PRUNED_MISMATCH;
+}
+
+bool st_operation_has_parameters(strata *s, const char *key, struct st_str parameters)
+{
+    strata_op_request request = {
+        .key = key, .parameters = parameters.p, .parameters_size = parameters.n};
+    struct st_command propose = propose_of(&(struct begin){.request = &request});
+    strata_operation o;
+    struct st_operation known;
+    return st_operation_look(s, key, &o, &known) == STRATA_OK &&
+           memcmp(known.parameters, propose.parameters, sizeof known.parameters) == 0;
 }
 
 /* --- ending ----------------------------------------------------------------------------------- */

@@ -1,5 +1,6 @@
 /* operations_read.c - reading once-only operations, and judging whether their executors live. */
 #include "api/coordination/operations.h"
+#include "api/internal/once_keys.h"
 #include "engine/strong/ledger/ledger_notes.h"
 
 const char *strata_op_state_name(int state)
@@ -160,6 +161,20 @@ bool st_operation_is_elsewhere(strata *s, const char *key)
                   st_ledger_is_own(s->ledger, o.machine);
     st_ledger_end(s->ledger);
     return !is_own;
+}
+
+bool st_operation_is_taken(strata *s, const char *key)
+{
+    if (st_lib_ledger_open(s) != STRATA_OK || st_ledger_peek(s->ledger) != ST_OK)
+        return false;
+
+    struct st_operation o;
+    struct st_rules *rules = st_ledger_rules(s->ledger);
+    bool is_taken = st_operation_read(rules, st_str_of(key), &o) == ST_OK
+                        ? o.state != ST_OPERATION_PROPOSED || o.needs_approval
+                        : st_pruned_read(rules, st_str_of(key), &o.state, &o.ended_ms) == ST_OK;
+    st_ledger_end(s->ledger);
+    return is_taken;
 }
 
 struct operation_listing {

@@ -209,6 +209,69 @@ class ListedTools(World):
         as_person(self, f"op settle {self.only_case('doubt')} --outcome retry --evidence 'not in the outbox'")
         Call(self).runs()
 
+    def test_a_doubt_outlasts_the_window_the_task_and_the_rule(self) -> None:
+        self.rule("--key-from to --window 1s")
+        Call(self).passes().hook("stop")
+        self.sh("strata add one && strata add two && strata claim 1 --agent bob")
+        self.env["STRATA_AGENT"] = "bob"
+        Call(self).is_refused("unknown whether")
+        Call(self, "claude", {"to": "ida"}).passes().hook("stop")
+        self.sh("strata done 1")
+        time.sleep(1)
+        Call(self).is_refused("unknown whether")
+        for to in "ann", "ida":
+            Call(self, "claude", {"to": to, "text": "reworded"}).is_refused("other arguments.*in_doubt")
+
+        self.sh("strata claim 2")
+        Call(self, "claude", {"to": "ida", "text": "about another task"}).runs()
+        del self.env["STRATA_AGENT"]
+        self.rule("--key-from text")
+        Call(self, "claude", {"to": "ida"}).is_refused("unknown whether")
+
+    def test_the_window_begins_again_when_a_doubt_is_settled(self) -> None:
+        self.rule("--key-from to --window 3s")
+        Call(self).passes().hook("stop")
+        time.sleep(3)
+        as_person(self, f"op settle {self.only_case('doubt')} --outcome committed --evidence 'in the outbox'")
+        Call(self).is_refused("ALREADY DONE")
+
+    def test_other_letter_case_is_a_question(self) -> None:
+        for options, first, second in ("--key-from to", "Ida@x", "ida@x"), ("--key-from to", "örn", "ÖRN"), ("", "Bo", "bO"):
+            self.rule(options)
+            Call(self, "claude", {"to": first}).runs()
+            Call(self, "claude", {"to": first}).is_refused("ALREADY DONE")
+            Call(self, "claude", {"to": second}).is_refused("letter case.*An operator has been asked")
+        as_person(self, "op approve " + next(c["subject"] for c in cases(self, "approval") if "bO" in json.dumps(c)))
+        Call(self, "claude", {"to": "bO"}).runs()
+
+    def test_a_call_under_a_key_of_the_earlier_format_still_counts(self) -> None:
+        # This is the key that 0.11.0 gives the call.
+        self.sh("""key=tool:mail_send:7dfc6b22d1948d3b:any:1; token=$(strata op begin --key $key --params '{"to":"Ida"}') &&
+                   strata op start $key --token $token && strata op report $key --token $token --result sent""")
+        Call(self, "claude", {"to": "Ida"}).is_refused("ALREADY DONE")
+
+    def test_odd_json_is_recorded(self) -> None:
+        odd = {"\ud83d": "\ufffd", "\ude00\ud83d\ude00": "\ufffd\U0001f600", "\0": "\ufffd", "\\ud83d\ud83d": "\\ud83d\ufffd"}
+        for number, (text, kept) in enumerate(odd.items()):
+            for client, member in ("claude", "tool_response"), ("copilot", "toolResult"):
+                call = Call(self, client, {"to": f"{client}{number}", "text": text}).passes()
+                call.hook("post-tool", {member: {"resultType": "success", "text": f"<{text}>", "id": 2**70}})
+                call.is_refused("ALREADY DONE")
+            self.assertIn(f"<{kept}>", [o["result"] for o in json.loads(self.sh("strata op list --json"))["data"]])
+
+    def test_a_result_that_is_not_recorded_is_told(self) -> None:
+        def told(call: Call, result: object) -> str:
+            return subprocess.run(["strata", "hook", "post-tool"], cwd=self.tree, env=self.env, text=True, check=True,
+                                  input=json.dumps(call.input | {"tool_response": result}), capture_output=True).stdout
+
+        calls = [Call(self, "claude", {"to": to}).passes() for to in "abc"]
+        self.assertRegex(told(calls[0], "x" * 5_000_000), "is not recorded.*over 4 MB")
+        self.sh("for key in $(strata op list | cut -d' ' -f1 | sed 's/:$//'); do "
+                "strata op refuse $key --token $(strata op show $key --json | jq .data.token) --evidence none; done")
+        self.assertRegex(told(calls[1], "sent"), "is not recorded.*not accepted")
+        (self.tree / ".git/strata/identity").write_text("damaged")
+        self.assertIn("is not recorded", told(calls[2], "sent"))
+
     def test_a_late_report_ends_the_doubt(self) -> None:
         self.rule("--report-within 1s")
         call = Call(self).passes()
@@ -258,7 +321,7 @@ class ListedTools(World):
 
     def test_an_error_refuses_only_listed_tools(self) -> None:
         Call(self, "claude", MAIL | {"text": "x" * 5_000_000}).is_refused("over 4 MB")
-        Call(self, "claude", MAIL | {"text": "\ud800"}).is_refused("no valid JSON")
+        Call(self, "claude", MAIL | {"text": float("nan")}).is_refused("no valid JSON")
         (self.tree / ".git/strata/identity").write_text("damaged")
         for client in NAMES:
             Call(self, client).is_refused("cannot check")

@@ -81,6 +81,8 @@ uint64_t hook_once_time_ms(const struct hook *h);
 int hook_once_supervise(struct hook *h);
 
 void hook_once_report(struct hook *h);
+/* Tells the agent that the outcome of its call is not recorded. Needs no workspace. */
+void hook_once_tell_loss(struct hook *h, const char *why);
 /* Ends the session's calls that the client has denied without a hook, and puts its other calls
  * without a report in doubt. */
 void hook_once_close_all(struct hook *h);

@@ -114,6 +114,17 @@ static const char *answer_text(struct cli *c, const json_t *answer)
 
 /* --- ending operations ------------------------------------------------------------------------ */
 
+void hook_once_tell_loss(struct hook *h, const char *why)
+{
+    (void)fprintf(h->say, "Strata: the outcome of this call of %s is not recorded: ",
+                  out_excerpt(h->tool_name).text);
+    out_put_quoted(h->say, why, ERROR_SHOWN_MAX);
+    (void)fputs(
+        ". Do not call it again. If it stays unrecorded, an operator is asked whether it had "
+        "its effect, so say in your answer what the tool has reported.\n",
+        h->say);
+}
+
 /* False: the call was certainly not open. */
 static bool end_call(struct hook *h, const char *note, const char *outcome, const char *answer)
 {
@@ -121,7 +132,8 @@ static bool end_call(struct hook *h, const char *note, const char *outcome, cons
     step_text(&step, "note", note);
     step_text(&step, "outcome", outcome);
     step_bytes(&step, "answer", st_text_cut(st_str_of(answer), ANSWER_KEPT_MAX));
-    (void)hook_run_step(h, &step);
+    if (hook_run_step(h, &step) != STRATA_OK && strcmp(outcome, "done") == 0)
+        hook_once_tell_loss(h, step_error()->message);
     return !json_is_false(json_object_get(step_result(), "was_open"));
 }
 

@@ -3,15 +3,61 @@
  * client's dialect says (runner/clients/hook_dialect.h). Where the clients' names for a member cannot be
  * confused, all of them are accepted.
  */
+#include "actions/output/escapes_and_times.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/agents/hook.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 /* What a client tells a hook: the text of an edit may be in it. Bytes. */
 #define HOOK_INPUT_MAX (4 * 1024 * 1024)
 /* A client may keep its end open. Milliseconds between two pieces of its input. */
 #define HOOK_INPUT_MS 2000
+/* Of \u and its four digits. */
+#define ESCAPE_SIZE ((size_t)6)
+
+/* Of a character in a JSON string, escaped or not. 0: Jansson refuses it. */
+static size_t character_size(struct st_str text)
+{
+    if (text.p[0] != '\\')
+        return out_utf8_size((const unsigned char *)text.p, text.n);
+    if (text.n < ESCAPE_SIZE || text.p[1] != 'u')
+        return MIN(text.n, 2);
+
+    /* An emoji takes two escapes. */
+    for (size_t size = ESCAPE_SIZE; size <= MIN(text.n, 2 * ESCAPE_SIZE); size += ESCAPE_SIZE) {
+        char quoted[2 * ESCAPE_SIZE + 3];
+        (void)snprintf(quoted, sizeof quoted, "\"%.*s\"", (int)size, text.p);
+        json_auto_t *character = json_loads(quoted, JSON_DECODE_ANY, NULL);
+        if (character != NULL)
+            return size;
+    }
+    return 0;
+}
+
+/* Other languages write JSON that Jansson refuses: half of an emoji, a NUL, bytes that are no UTF-8, or a
+ * huge integer. Such a character becomes U+FFFD, and the integers of such a text become floats. */
+static json_t *load_leniently(struct st_str text)
+{
+    json_error_t error;
+    json_t *value = json_loadb(text.p, text.n, 0, &error);
+    if (value != NULL || text.n == 0)
+        return value;
+
+    ST_AUTO(st_buf_release) struct st_buf repaired = st_buf_new();
+    while (text.n > 0) {
+        size_t size = character_size(text);
+        size_t refused_size = text.p[0] == '\\' ? ESCAPE_SIZE : 1;
+        struct st_str character = st_take_front(&text, size > 0 ? size : refused_size);
+        st_buf_add_str(&repaired, size > 0 ? character : ST_STR("\\ufffd"));
+    }
+
+    value = json_loadb(repaired.p, repaired.n, 0, &error);
+    if (value == NULL && json_error_code(&error) == json_error_numeric_overflow)
+        value = json_loadb(repaired.p, repaired.n, JSON_DECODE_INT_AS_REAL, NULL);
+    return value;
+}
 
 /* A listed tool is refused even if its input cannot be parsed. Clients name the tool before its
  * arguments, so the first name counts. NULL: there is none. */
@@ -45,7 +91,7 @@ static json_t *read_input(struct hook *h)
         while (end > 0 && strchr(" \t\r\n", text[end - 1]) != NULL)
             end--;
         if (end > 0 && text[end - 1] == '}')
-            o = json_loadb(text, end, 0, NULL);
+            o = load_leniently((struct st_str){text, end});
     }
 
     if (o == NULL && n > 0) {
@@ -82,7 +128,7 @@ void hook_read(struct hook *h)
         h->tool_name = hook_text(h->input, h->dialect->tool_key);
 
     json_t *given = hook_member(h, h->dialect->arguments_key, "tool_input");
-    h->arguments = json_loads(json_string_value(given), 0, NULL);
+    h->arguments = load_leniently(st_str_of(json_string_value(given)));
     if (h->arguments == NULL)
         h->arguments = json_incref(given);
     /* A tool that has failed has neither read nor edited. */
