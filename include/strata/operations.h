@@ -90,8 +90,11 @@ typedef struct strata_op_answer {
 } strata_op_answer;
 
 enum { STRATA_ONCE_PER_HOUR, STRATA_ONCE_PER_DAY, STRATA_ONCE_PER_WEEK, STRATA_ONCE_PER_MONTH };
+/* A period of 1 to STRATA_ONCE_PERIOD_S_MAX seconds. Since 0.12.0. */
+#define STRATA_ONCE_PER_SECONDS(count) (STRATA_ONCE_PER_MONTH + (count))
+#define STRATA_ONCE_PERIOD_S_MAX       (366 * 24 * 3600)
 /* The key for an operation that may run once in the current period, such as "brief@2026-12-26".
- * zone: such as "Europe/Berlin"; NULL: that of the machine, with a notice if another machine's differs.
+ * zone: such as "Europe/Berlin"; NULL: that of the key's first use, which this call records.
  * STRATA_UNAVAILABLE: the clocks of the other machines may show another period. */
 int strata_op_period_key(strata *s, const char *key, int per, const char *zone,
                          char out[STRATA_NAME_SIZE_MAX + 1]);

@@ -8,6 +8,7 @@
 
 #include "actions/coordination/ledger_actions.h"
 #include "actions/output/evidence.h"
+#include "api/internal/once_keys.h"
 
 /* More than a system allows for the arguments of a command, so nothing is ever cut. */
 #define COMMAND_SIZE_MAX ((uint64_t)16 * 1024 * 1024)
@@ -36,7 +37,14 @@ static const struct param param_once_amount = {
 static const struct param param_once_up_to = {
     .name = "up_to", .placeholder = "--up-to", .type = PARAM_FLAG};
 static const struct param param_once_period = {
-    .name = "per", .placeholder = "--per", .type = PARAM_NUMBER, .max = STRATA_ONCE_PER_MONTH};
+    .name = "per",
+    .placeholder = "--per",
+    .type = PARAM_NUMBER,
+    .max = STRATA_ONCE_PER_SECONDS(STRATA_ONCE_PERIOD_S_MAX)};
+static const struct param param_once_age = {
+    .name = "age_ms", .placeholder = "AGE", .type = PARAM_DURATION};
+static const struct param param_once_part = {
+    .name = "part", .placeholder = "PART", .type = PARAM_NUMBER, .max = ST_ONCE_PARTS_MAX};
 static const struct param param_once_zone = {
     .name = "tz", .placeholder = "--tz", .type = PARAM_WORD};
 
@@ -68,8 +76,8 @@ static int once_period(struct action_call *call)
 {
     char key[STRATA_NAME_SIZE_MAX + 1];
     int per = (int)action_number(call, &param_once_period, STRATA_ONCE_PER_HOUR);
-    int code =
-        strata_op_period_key(call->s, key_of(call), per, action_text(call, &param_once_zone), key);
+    int code = st_period_key(call->s, key_of(call), per, action_text(call, &param_once_zone),
+                             action_number(call, &param_once_age, 0), key);
     if (code != STRATA_OK)
         return code;
     return action_pack(call, "{s:o}", "key", out_json_text(key, strlen(key)));
@@ -160,12 +168,37 @@ static int once_output(struct action_call *call)
     return code == STRATA_OK ? once_keep_output(call, STRATA_OUTPUT_OPERATION, key_of(call)) : code;
 }
 
+static int once_put_part(struct action_call *call)
+{
+    strata_operation operation;
+    int code = ledger_check_own_run(call, key_of(call), 0);
+    if (code == STRATA_OK)
+        code = strata_op_get(call->s, key_of(call), &operation);
+    if (code != STRATA_OK)
+        return code;
+    if (operation.token != action_number(call, &param_grant_token, 0))
+        return action_refuse(call, STRATA_CONFLICT, NULL, "the fencing token is stale");
+
+    code = st_output_part_put(call->s, operation.token, action_number(call, &param_once_part, 0),
+                              action_value(call, &param_op_result)->text);
+    return once_answer_nothing(call, code);
+}
+
+static int once_get_part(struct action_call *call)
+{
+    struct st_str part;
+    int code = st_output_part_get(call->s, action_number(call, &param_grant_token, 0),
+                                  action_number(call, &param_once_part, 0), &part);
+    if (code != STRATA_OK)
+        return code;
+    return action_pack(call, "{s:o}", "result_base64", out_json_base64(part.p, part.n));
+}
+
 const struct action once_step_actions[] = {
     {
         .name = "once period",
-        .params = {&param_op_key, &param_once_period, &param_once_zone},
+        .params = {&param_op_key, &param_once_period, &param_once_zone, &param_once_age},
         .offered = TO_HTTP,
-        .reads = true,
         .run = once_period,
         .summary = "add the current period to a key",
     },
@@ -214,6 +247,21 @@ const struct action once_step_actions[] = {
         .offered = TO_HTTP,
         .run = once_output,
         .summary = "keep what the command of an operation printed last",
+    },
+    {
+        .name = "once put-part",
+        .params = {&param_op_key, &param_grant_token, &param_once_part, &param_op_result},
+        .offered = TO_HTTP,
+        .run = once_put_part,
+        .summary = "save a part of a long output",
+    },
+    {
+        .name = "once get-part",
+        .params = {&param_op_key, &param_grant_token, &param_once_part},
+        .offered = TO_HTTP,
+        .reads = true,
+        .run = once_get_part,
+        .summary = "read a part of a long output",
     },
     {0},
 };

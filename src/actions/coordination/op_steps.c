@@ -10,8 +10,10 @@
 #include "actions/coordination/ledger_actions.h"
 #include "actions/coordination/parse_amounts.h"
 
+#include "actions/dispatch/parse_times.h"
 #include "actions/output/evidence.h"
 #include "actions/output/once_advice.h"
+#include "api/internal/once_keys.h"
 #include "base/os/file_io.h"
 
 #include <inttypes.h>
@@ -27,19 +29,19 @@ static const struct param param_new_key = {
     .help = "the name of the action that must not happen twice",
     .type = PARAM_WORD,
 };
-/* In the order of STRATA_ONCE_PER_HOUR and the periods after it. */
 static const struct param param_once_per = {
     .name = "per",
     .option = "--per",
-    .placeholder = "hour|day|week|month",
-    .help = "once in each such period; prints the period's key after the token",
-    .type = PARAM_CHOICE,
+    .placeholder = "PERIOD",
+    .help = "once in each hour, day, week, month, or duration such as 15m; prints the period's key "
+            "after the token",
+    .type = PARAM_WORD,
 };
 static const struct param param_period_zone = {
     .name = "tz",
     .option = "--tz",
     .placeholder = "ZONE",
-    .help = "with --per: the time zone; default: this machine's",
+    .help = "with --per: the time zone; default: that of the key's first use",
     .type = PARAM_WORD,
 };
 /* In the order of STRATA_NAKED and the classes after it. */
@@ -198,8 +200,12 @@ static int add_period(struct action_call *call, strata_op_request *request)
     if (!action_given(call, &param_once_per))
         return zone == NULL ? STRATA_OK : action_usage(call, "--tz needs --per");
 
+    int per;
+    const char *period = action_text(call, &param_once_per);
+    if (!typed_period_read(period, &per))
+        return action_usage(call, TYPED_PERIOD_WRONG, say_shown(period).text);
+
     char *key = action_memory(call, STRATA_NAME_SIZE_MAX + 1);
-    int per = (int)action_number(call, &param_once_per, 0);
     int code = strata_op_period_key(call->s, request->key, per, zone, key);
     request->key = key;
     return code;
@@ -232,15 +238,17 @@ static int op_begin(struct action_call *call)
 {
     strata_op_request request;
     int code = read_request(call, &request);
-    if (code == STRATA_OK)
-        code = add_period(call, &request);
     if (code != STRATA_OK)
         return code;
 
     struct begun_operation *begun = action_memory(call, sizeof *begun);
     strata_op_answer *answer = &begun->answer;
+    code = add_period(call, &request);
     begun->key = request.key;
-    code = begin_or_retry(call, &request, answer);
+    if (code == STRATA_OK)
+        code = begin_or_retry(call, &request, answer);
+    if (code == STRATA_UNAVAILABLE && action_given(call, &param_once_per))
+        st_period_note_missed(call->s, request.key);
     if (code != STRATA_OK)
         return code;
 
@@ -251,6 +259,13 @@ static int op_begin(struct action_call *call)
 
     bool is_known = answer->operation.state != STRATA_OP_UNKNOWN;
     json_t *operation = is_known ? out_json_operation(&answer->operation) : json_null();
+
+    /* A program would take the beginning of a result for all of it. So this is like a pruned one. */
+    if (answer->answer == STRATA_OP_REPLAY && out_result_is_cut(&answer->operation)) {
+        call->status = answers[STRATA_OP_PRUNED].status;
+        operation = out_json_set(operation, "result", json_null());
+        operation = out_json_set(operation, "result_base64", json_null());
+    }
     json_t *result = json_pack("{s:s,s:I,s:o}", "answer", answers[answer->answer].name, "token",
                                (json_int_t)answer->token, "operation", operation);
     if (answer->answer == STRATA_OP_RUN)
@@ -274,7 +289,7 @@ static void op_begin_text(struct action_call *call, FILE *f)
     struct once_advice advice = once_advice(begun->key, answer);
     action_warn(call, "%s; %s", advice.state, advice.next);
     action_show_notes(call);
-    if (answer->answer == STRATA_OP_REPLAY)
+    if (answer->answer == STRATA_OP_REPLAY && !out_result_is_cut(&answer->operation))
         (void)fwrite(answer->operation.result, 1, answer->operation.result_size, f);
 }
 
@@ -429,7 +444,7 @@ const struct action op_step_actions[] = {
             "Exit code: 0 proceed, the token is printed; 3 the key stands for another action; 4 "
             "an operator has to approve it; 5 another process is running it; 7 in doubt; 8 "
             "already done, the result is printed; 9 it ended without effect, or its result was "
-            "pruned.",
+            "pruned or too long to save.",
         .examples = {{"token=$(strata op begin --key mail-7 --params @mail.txt)", "ask first"},
                      {"strata op start mail-7 --token $token && ./send",
                       "record the start, then call"},
@@ -462,8 +477,9 @@ const struct action op_step_actions[] = {
         .offered = TO_CLI | TO_MCP | TO_HTTP,
         .run = op_report,
         .summary = "record that the call happened, with its result",
-        .details = "Every later caller of the key gets this result. Keep it below 131,072 bytes: "
-                   "Strata cuts it there, and each replay then says so (result_cut in --json).",
+        .details =
+            "Every later caller of the key gets this result. Keep it below 131,072 bytes: "
+            "of a longer one, later callers get nothing (exit code 9, and result_cut in --json).",
         .examples = {{"strata op report mail-7 --token $token --result @answer.txt",
                       "it happened"}},
     },

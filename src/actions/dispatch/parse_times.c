@@ -3,6 +3,7 @@
 
 #include "actions/output/escapes_and_times.h"
 #include "base/pure/rfc3339.h"
+#include "strata.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -33,6 +34,24 @@ bool typed_span_read(const char *text, uint64_t *ms)
         }
     }
     return false;
+}
+
+bool typed_period_read(const char *text, int *per)
+{
+    static const char *const names[] = {"hour", "day", "week", "month"};
+    for (*per = STRATA_ONCE_PER_HOUR; *per <= STRATA_ONCE_PER_MONTH; ++*per)
+        if (strcmp(text, names[*per]) == 0)
+            return true;
+
+    /* A bare number may be meant as minutes or days. */
+    uint64_t ms = 0;
+    if (!typed_span_read(text, &ms) || text[strspn(text, "0123456789")] == '\0')
+        return false;
+    if (ms == 0 || ms % 1000 != 0 || ms / 1000 > STRATA_ONCE_PERIOD_S_MAX)
+        return false;
+
+    *per = STRATA_ONCE_PER_SECONDS((int)(ms / 1000));
+    return true;
 }
 
 void typed_span_write(uint64_t ms, char text[TYPED_SPAN_SIZE])

@@ -16,6 +16,10 @@
 
 /* "500ms", "10s", "5m", "2h", "7d", "1w"; a bare number means seconds. */
 bool typed_span_read(const char *text, uint64_t *ms);
+/* The value of --per, for strata_op_period_key(). */
+bool typed_period_read(const char *text, int *per);
+#define TYPED_PERIOD_WRONG                                                                         \
+    "--per is hour, day, week, month, or a duration from 1s to 366d such as 15m, not `%s`"
 /* With the largest unit that divides it: "90s", "2h". */
 #define TYPED_SPAN_SIZE 24
 void typed_span_write(uint64_t ms, char text[TYPED_SPAN_SIZE]);

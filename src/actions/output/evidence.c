@@ -27,7 +27,7 @@ bool out_result_is_cut(const strata_operation *o)
 {
     struct st_once_result ran;
     if (out_once_result(o, &ran))
-        return ran.cut;
+        return ran.cut != 0;
     return o->state == STRATA_OP_COMMITTED && o->result_size >= STRATA_RESULT_SIZE_MAX;
 }
 

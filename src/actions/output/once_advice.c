@@ -6,6 +6,8 @@
 #include "base/os/utf8_snprintf.h"
 #include "base/util/alloc.h"
 
+#define RESULT_LOST "its result was too long to save; `strata op show` has the beginning"
+
 const char *const once_classes[] = {"naked", "keyed", "queryable", "idempotent", NULL};
 
 struct once_again once_again(const char *key)
@@ -33,13 +35,13 @@ struct once_advice once_advice(const char *key, const strata_op_answer *answer)
         if (out_once_result(o, &ran) && ran.exit != 0) {
             st_format_whole(a.state, sizeof a.state, "%s failed %s with exit code %d (%s); %s", key,
                             stamp, ran.exit, out_holder(o->holder), once_again(key).text);
-            a.next = out_result_is_cut(o) ? "do not run it yourself; " OUT_RESULT_CUT
+            a.next = out_result_is_cut(o) ? "do not run it yourself; " RESULT_LOST
                                           : "do not run it yourself; this is its result";
             break;
         }
         st_format_whole(a.state, sizeof a.state, "%s was done %s (%s)", key, stamp,
                         out_holder(o->holder));
-        a.next = out_result_is_cut(o) ? "do not run it again; " OUT_RESULT_CUT
+        a.next = out_result_is_cut(o) ? "do not run it again; " RESULT_LOST
                                       : "do not run it again; this is its result";
         break;
     case STRATA_OP_DOUBT:

@@ -26,6 +26,7 @@ static const struct case_family families[] = {
     {KIND(CASE_DOUBT) | KIND(CASE_APPROVAL), operation_cases_find, operation_case_weigh,
      operation_case_describe},
     {KIND(CASE_COMMAND), command_cases_find, NULL, command_case_describe},
+    {KIND(CASE_COMMAND), missed_period_cases_find, NULL, command_case_describe},
     {KIND(CASE_CYCLE), cycle_cases_find, dependency_case_weigh, cycle_case_describe},
     {KIND(CASE_DEPENDENCY), dependency_cases_find, dependency_case_weigh, dependency_case_describe},
     {KIND(CASE_KEY), key_cases_find, NULL, key_case_describe},

@@ -54,6 +54,8 @@ int bypass_case_describe(strata *s, struct found_case *c);
 int bypass_cases_failures(strata *s, json_t **out);
 
 int command_cases_find(struct case_search *all);
+int missed_period_cases_find(struct case_search *all);
+int missed_period_case_describe(struct found_case *c);
 int command_case_describe(strata *s, struct found_case *c);
 
 int conflict_cases_find(struct case_search *all);

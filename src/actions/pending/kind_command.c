@@ -116,7 +116,7 @@ static json_t *outcome_of(const strata_operation *o)
     struct st_once_result result;
     if (!out_once_result(o, &result))
         return out_json_line("nothing happened: %s", o->evidence);
-    if (result.cut)
+    if (result.cut != 0)
         return out_json_line("exit code %d; the end of its output is not in the ledger",
                              result.exit);
 
@@ -161,6 +161,9 @@ static int describe_failure(strata *s, struct found_case *c, size_t index)
 
 int command_case_describe(strata *s, struct found_case *c)
 {
+    if (json_is_true(json_object_get(c->evidence, "missed")))
+        return missed_period_case_describe(c);
+
     size_t count = (size_t)json_integer_value(json_object_get(c->evidence, "count"));
     int code = STRATA_OK;
     for (size_t i = 0; i < count && i < SHOWN_MAX && code == STRATA_OK; i++)

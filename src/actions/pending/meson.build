@@ -18,6 +18,7 @@ program_sources += files(
   'kind_key.c',
   'kind_landing.c',
   'kind_late_done.c',
+  'kind_missed_period.c',
   'kind_operation.c',
   'kind_outdated.c',
   'kind_pull_request.c',

@@ -3,6 +3,7 @@
 
 #include "actions/output/once_advice.h"
 #include "actions/remote/remote_step.h"
+#include "api/internal/once_keys.h"
 #include "base/os/env.h"
 #include "base/util/alloc.h"
 #include "engine/privacy/secret_formats.h"
@@ -142,16 +143,17 @@ static struct remote_request op_renewal(const char *key, uint64_t token, uint64_
     return step;
 }
 
-int reach_op_period_key(strata *s, const char *key, int per, const char *zone,
+int reach_op_period_key(strata *s, const char *key, int per, const char *zone, uint64_t age_ms,
                         char out[STRATA_NAME_SIZE_MAX + 1])
 {
     if (s != NULL)
-        return strata_op_period_key(s, key, per, zone, out);
+        return st_period_key(s, key, per, zone, age_ms, out);
 
     struct remote_request step = op_step("once period", key, 0);
     step_number(&step, "per", (uint64_t)per);
     step_text(&step, "tz", zone);
-    step.only_reads = true;
+    step_duration(&step, "age_ms", age_ms);
+    step.only_reads = true; /* at worst, it records a zone */
     int code = step_run(&step);
     (void)snprintf(out, STRATA_NAME_SIZE_MAX + 1, "%s", out_json_get(step_result(), "key"));
     return code;
@@ -280,6 +282,32 @@ int reach_op_get(strata *s, const char *key, strata_operation *out)
     step.only_reads = true;
     int code = step_run(&step);
     *out = operation_of(step_result());
+    return code;
+}
+
+int reach_output_part_put(strata *s, const char *key, uint64_t token, uint64_t number,
+                          struct st_str part)
+{
+    if (s != NULL)
+        return st_output_part_put(s, token, number, part);
+
+    struct remote_request step = op_step("once put-part", key, token);
+    step_number(&step, "part", number);
+    step_bytes(&step, "result", part);
+    return step_run(&step);
+}
+
+int reach_output_part_get(strata *s, const char *key, uint64_t token, uint64_t number,
+                          struct st_str *out)
+{
+    if (s != NULL)
+        return st_output_part_get(s, token, number, out);
+
+    struct remote_request step = op_step("once get-part", key, token);
+    step_number(&step, "part", number);
+    step.only_reads = true;
+    int code = step_run(&step);
+    *out = result_of(step_result());
     return code;
 }
 

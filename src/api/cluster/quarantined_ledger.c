@@ -137,7 +137,7 @@ static enum st_code visit_if_lost(void *arg, const struct st_operation *there)
     struct st_operation here;
     enum knowledge known;
     enum st_code code = compare(x, there, &here, &known);
-    if (code != ST_OK || known == KNOWS_ALL)
+    if (code != ST_OK || known == KNOWS_ALL || st_is_text_key(there->key))
         return code;
 
     st_arena_reset(&x->s->arena);

@@ -16,6 +16,7 @@ library_sources += files(
   'kept_output.c',
   'lease_renewal.c',
   'ledger_access.c',
+  'ledger_texts.c',
   'lock_order.c',
   'locks.c',
   'operations.c',

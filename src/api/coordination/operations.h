@@ -33,4 +33,9 @@ struct st_command st_operation_description(const struct st_command *propose, str
                                            const char *directory, const char *task);
 void st_operation_output_remove(const strata *s, const char *key);
 
+/* ledger_texts.c. If the key has a text already, that stays. */
+int st_ledger_text_put(strata *s, const char *key, struct st_str text);
+/* Lends the text, as last received. Empty: there is none. */
+int st_ledger_text_get(strata *s, const char *key, struct st_str *out);
+
 #endif

@@ -331,7 +331,9 @@ struct prunable {
 static enum st_code visit_prunable(void *arg, const struct st_operation *o)
 {
     struct prunable *p = arg;
-    if (!st_operation_has_ended(o) || o->ended_ms >= p->limit_ms)
+    struct st_str rest = o->key;
+    bool is_zone = st_take_text(&rest, ST_ZONE_KEY_PREFIX);
+    if (is_zone || !st_operation_has_ended(o) || o->ended_ms >= p->limit_ms)
         return ST_OK;
     const char *key = st_arena_text(&p->s->arena, o->key);
     if (key == NULL)
@@ -369,7 +371,7 @@ int strata_op_prune(strata *s, uint64_t older_than_ms, uint64_t *count)
         if (code == STRATA_OK && p.count > 0)
             code = st_lib_submit(s, p.commands, p.count, results);
         for (size_t i = 0; i < p.count && code == STRATA_OK; i++) {
-            if (results[i].verdict != ST_VERDICT_DONE)
+            if (results[i].verdict != ST_VERDICT_DONE || st_is_text_key(p.commands[i].key))
                 continue;
             st_operation_output_remove(s, p.commands[i].key.p);
             ++*count;

@@ -217,6 +217,9 @@ static bool listed_alive(const struct operation_listing *l, const struct st_oper
 static enum st_code visit_operation(void *arg, const struct st_operation *row)
 {
     struct operation_listing *l = arg;
+    if (st_is_text_key(row->key))
+        return ST_OK;
+
     struct st_operation o = *row;
     bool is_scan = l->state == STRATA_OP_UNKNOWN;
     enum st_code code = is_scan ? ST_OK : st_job_restore_run(l->s->ledger, &o);

@@ -5,9 +5,11 @@
 
 struct st_command *st_command_with_text(struct st_command *commands, size_t count)
 {
-    for (struct st_command *c = commands; c < commands + count; c++)
-        if (c->result.n > 0)
+    for (struct st_command *c = commands; c < commands + count; c++) {
+        struct st_str key = c->key;
+        if (c->result.n > 0 && !st_take_text(&key, ST_ZONE_KEY_PREFIX))
             return c;
+    }
     return NULL;
 }
 

@@ -1,14 +1,8 @@
-/* clocks.h - whether the machines agree on the time, and on the time zone. */
+/* clocks.h - whether the machines agree on the time. */
 #ifndef ST_CLOCKS_H
 #define ST_CLOCKS_H
 
-#include "base/pure/buffer.h"
 #include "strata.h"
-
-/* Tells the other replicas this machine's time zone, unless they know. A failure is ignored. */
-void st_replica_announce_zone(strata *s);
-/* Appends the time zone of each other replica that has told it and has not left, with a NUL. */
-void st_other_zones_list(strata *s, struct st_buf *out);
 
 /* After contact with the other machines: notes whether their clocks disagree with this one. */
 void st_clock_note_disagreement(strata *s);

@@ -103,7 +103,7 @@ static int plan_restoring(strata *s, void *arg)
     if (code != ST_OK)
         return st_task_code(s, code);
 
-    bool is_deleted = false;
+    bool is_deleted = false, is_reopened = false;
     struct st_str other = {0}; /* the state that a worker or an operator has written */
     for (size_t i = 0; i < a.count; i++) {
         const struct st_item *item = &a.items[i];
@@ -111,16 +111,18 @@ static int plan_restoring(strata *s, void *arg)
                             st_task_state_of(item->value) == ST_TASK_OPEN;
         if (is_deletion(&reasons, item->dot))
             is_deleted = true;
-        else if (!is_reopening && other.n > 0 && !st_str_equal(other, item->value))
+        else if (is_reopening)
+            is_reopened = true;
+        else if (other.n > 0 && !st_str_equal(other, item->value))
             return STRATA_EXISTS;
-        else if (!is_reopening)
+        else
             other = item->value;
     }
 
     enum strata_stage stage = st_stage_named(other);
     bool is_outcome = st_task_finished(st_task_state_of(other)) || stage == STRATA_STAGE_REVIEW ||
                       stage == STRATA_STAGE_LANDING;
-    bool other_wins = a.pending && other.n > 0 && (is_outcome || !is_deleted);
+    bool other_wins = a.pending && other.n > 0 && (is_deleted ? is_outcome : is_reopened);
     bool claim_wins = is_deleted && r->is_claimed && !is_outcome;
     if (!other_wins && !claim_wins)
         return STRATA_EXISTS;

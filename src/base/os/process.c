@@ -27,6 +27,8 @@
 /* A pause is this share of the silence before it, which limits how late we notice the end. */
 #define PAUSE_SHARE     4
 #define STEP_MS_DEFAULT 100
+/* A filter such as `tee` prints the last lines of a script just after its end. Milliseconds. */
+#define LATE_OUTPUT_MS 250
 
 /* The channels to a new process. REPORT carries the errno of a failed execution. GO carries one
  * byte when the watchdog runs. */
@@ -348,6 +350,43 @@ static void drain(struct st_process *p, int stream)
             left -= pump(p, stream);
 }
 
+/* A descendant would die of SIGPIPE if its pipe had no reader. So a process of its own reads on, until the last
+ * writer has gone. If our stream has no reader itself, the output is dropped. */
+static void relay(int from, int stream)
+{
+    pid_t id = fork();
+    if (id != 0)
+        return;
+
+    st_on_end_signals(NULL);
+    setsid();
+    st_os_process_name("strata-output");
+    if (dup2(from, IN) < 0 || chdir("/") < 0)
+        _exit(1);
+    close(stream == OUT ? ERR : OUT);
+    st_close_other_files();
+
+    char buf[8192];
+    for (;;) {
+        ssize_t n = ST_RETRY(read(IN, buf, sizeof buf));
+        if (n <= 0)
+            _exit(0);
+        (void)st_fd_write(stream, (struct st_str){buf, (size_t)n});
+    }
+}
+
+static void hand_over_output(struct st_process *p)
+{
+    st_fd_close(&p->fds[END]); /* it would end each step at once */
+    uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + LATE_OUTPUT_MS;
+    while ((p->fds[OUT] >= 0 || p->fds[ERR] >= 0) && st_clock_ms(ST_CLOCK_AWAKE) < until_ms)
+        st_process_step(p, LATE_OUTPUT_MS);
+
+    for (int i = OUT; i <= ERR; i++)
+        if (p->fds[i] >= 0)
+            relay(p->fds[i], i);
+}
+
 void st_process_finish(struct st_process *p)
 {
     p->keep_input = false;
@@ -355,6 +394,8 @@ void st_process_finish(struct st_process *p)
         st_process_step(p, -1);
     drain(p, OUT);
     drain(p, ERR);
+    if (p->relays_late_output)
+        hand_over_output(p);
     for (int i = IN; i <= END; i++)
         st_fd_close(&p->fds[i]);
     if (p->watchdog != NULL)

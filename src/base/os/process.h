@@ -35,6 +35,8 @@ struct st_process {
      * ours. */
     void (*take)(void *arg, int stream, struct st_str bytes);
     void *arg;
+    /* With `take`: what its descendants print after its end goes to our streams, even after our own end. */
+    bool relays_late_output;
     struct st_watchdog *watchdog; /* starts before the program does; NULL: none */
     /* out */
     int error;      /* errno, if the program could not be executed */

@@ -56,6 +56,7 @@ const struct st_own_entity st_own_entities[] = {
     {ST_LAYOUT_ENTITY, ST_WRITTEN_LOCALLY, .searched = false},
     {ST_DELETIONS_ENTITY, ST_WRITTEN_LOCALLY, .searched = true},
     {ST_LATE_RESULTS_ENTITY, ST_WRITTEN_LOCALLY, .searched = true},
+    {ST_MISSED_PERIODS_ENTITY, ST_WRITTEN_LOCALLY, .searched = false},
     {ST_REPLICAS_ENTITY, ST_WRITTEN_LOCALLY, .searched = false},
     {
         ST_ARCHIVE_ENTITY,
@@ -101,4 +102,9 @@ const struct st_own_entity *st_own_entity(struct st_str name)
 bool st_is_own_lock(struct st_str name)
 {
     return st_take_text(&name, ST_OWN_PREFIX) || st_take_text(&name, ST_LAND_LOCK_PREFIX);
+}
+
+bool st_is_text_key(struct st_str key)
+{
+    return st_take_text(&key, ST_TEXT_KEY_PREFIX);
 }

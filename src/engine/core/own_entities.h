@@ -61,6 +61,8 @@
 /* Each attribute is TASK/TOKEN, of a `done` that was saved offline and refused. Its value is the agent,
  * a newline, and the result. */
 #define ST_LATE_RESULTS_ENTITY "strata:late-results"
+/* An attribute for the key of each period in which a call did not reach the ledger. */
+#define ST_MISSED_PERIODS_ENTITY "strata:missed-periods"
 /* Which replicas have a sync service, and which may be off; see api/internal/replica_states.h. */
 #define ST_REPLICAS_ENTITY "strata:replicas"
 /* The rule by which ephemeral clones archive; see api/storage/archiving_by_jobs.h. */
@@ -102,6 +104,9 @@
 #define ST_LAND_LOCK_PREFIX "land:"
 /* The key of a task that merges the source into a night's branch begins so. */
 #define ST_MERGE_KEY_PREFIX "strata-merge:"
+/* The keys under which the ledger has a text instead of an effect (api/coordination/ledger_texts.c). */
+#define ST_TEXT_KEY_PREFIX "strata:text:"
+#define ST_ZONE_KEY_PREFIX ST_TEXT_KEY_PREFIX "zone:"
 /* The key of a request's tag in an entry of the ledger. */
 #define ST_REQUEST_TAG_KEY "strata:request"
 /* The key of the note by which a release names its replica's last change. */
@@ -159,5 +164,7 @@ const struct st_own_entity *st_own_entity(struct st_str name);
 
 /* Whether Strata itself takes locks of this name. */
 bool st_is_own_lock(struct st_str name);
+/* No list shows such a key. */
+bool st_is_text_key(struct st_str key);
 
 #endif

@@ -7,6 +7,7 @@
  */
 #include "frontends/mcp/tools.h"
 
+#include "actions/output/evidence.h"
 #include "actions/output/once_advice.h"
 #include "frontends/mcp/actions.h"
 
@@ -69,7 +70,7 @@ static void put_advice(FILE *f, const char *key, const strata_op_answer *answer)
     struct once_advice advice = once_advice(key, answer);
     const char *verdict = answer->answer == STRATA_OP_APPROVAL ? "Not yet" : "Do not do it";
     (void)fprintf(f, "%s: %s; %s", verdict, advice.state, advice.next);
-    if (answer->answer != STRATA_OP_REPLAY) {
+    if (answer->answer != STRATA_OP_REPLAY || out_result_is_cut(&answer->operation)) {
         (void)fputc('.', f);
         return;
     }

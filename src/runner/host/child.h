@@ -13,9 +13,6 @@
 #include "runner/clients/agent_costs.h"
 #include "runner/host/host.h"
 
-/* Of standard output, and of standard error, for `once`. Bytes: together they fit one result. */
-#define CHILD_KEEP_ONCE (63u * 1024)
-
 /* The term of a lock or a claim, which the command must not outlive. Times are on ST_CLOCK_BOOT. */
 struct child_term {
     uint64_t ms;

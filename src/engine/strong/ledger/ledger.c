@@ -2,6 +2,7 @@
 #include "engine/strong/ledger/ledger_internal.h"
 
 #include "base/os/trace.h"
+#include "engine/core/own_entities.h"
 #include "engine/strong/ledger/ledger_notes.h"
 #include "engine/strong/ledger/ledger_programs.h"
 #include "engine/strong/ledger/ledger_trace.h"
@@ -474,6 +475,8 @@ static enum st_code visit_entry(void *arg, uint64_t position, const struct st_en
         if (code == ST_OK && c.kind == ST_CMD_ORIGIN)
             machine = c.machine;
         if (code == ST_OK && (c.kind == ST_CMD_DESCRIBE || c.kind == ST_CMD_ORIGIN))
+            continue;
+        if (code == ST_OK && st_is_text_key(c.key))
             continue;
         struct st_ledger_event event = {
             .position = position,

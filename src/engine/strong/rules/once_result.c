@@ -18,7 +18,12 @@ bool st_once_result_parse(struct st_str bytes, struct st_once_result *out)
         return false;
 
     out->exit = (int)status;
-    out->cut = cut != 0;
+    out->cut = (unsigned)cut;
+    if (cut == 1) {
+        bool is_err_full = err_size >= ST_ONCE_STREAM_SIZE_MAX;
+        out->cut =
+            is_err_full && out_size < ST_ONCE_STREAM_SIZE_MAX ? ST_ONCE_ERR_CUT : ST_ONCE_OUT_CUT;
+    }
     out->out = st_take_front(&rest, (size_t)out_size);
     out->err = rest;
     return true;

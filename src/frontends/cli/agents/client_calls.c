@@ -5,6 +5,9 @@
 
 #include <stdlib.h>
 
+/* Of each stream of a client's command. Bytes. */
+#define OUTPUT_SIZE_MAX ((size_t)63 * 1024)
+
 /* How often to ask a client again that is still loading, and the pause before each time. */
 #define LATE_TRIES    10
 #define LATE_PAUSE_MS 1000
@@ -25,7 +28,7 @@ char *client_run(struct cli *c, const char *const *argv, const char *dir)
     struct child child = {
         .process = {.argv = argv, .dir = dir},
         .timeout_ms = CLIENT_CALL_MS,
-        .keep = CHILD_KEEP_ONCE,
+        .keep = OUTPUT_SIZE_MAX,
         .silent = true, /* our standard output is data */
     };
     bool good = child_run(cli_host(c), &child);

@@ -9,6 +9,7 @@
  *
  * Exit: the command's own status, also for a repeat; Strata's are 110 plus the code.
  */
+#include "actions/dispatch/parse_times.h"
 #include "actions/output/evidence.h"
 #include "actions/output/once_advice.h"
 #include "actions/remote/remote_settings.h"
@@ -16,6 +17,7 @@
 #include "api/internal/git_remotes.h"
 #include "api/internal/giving_up.h"
 #include "api/internal/ledger_home.h"
+#include "api/internal/once_keys.h"
 #include "api/internal/record_screen.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/this_process.h"
@@ -23,11 +25,13 @@
 #include "base/util/text_scan.h"
 #include "engine/privacy/secret_formats.h"
 #include "frontends/cli/common/typed_numbers.h"
+#include "frontends/cli/coordination/once_output.h"
 #include "runner/host/child.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 static const struct cli_option opt_private = {
     "--private", 0, NULL, "record only a hash of the action, for example if it contains a secret",
@@ -35,8 +39,8 @@ static const struct cli_option opt_private = {
 static const struct cli_option opt_private_output = {
     "--private-output", 0, NULL, "show the output, but save only the exit code", 0};
 static const struct cli_option opt_pruned_ok = {
-    "--pruned-ok", 0, NULL, "exit with 0 if the key had succeeded, and its result has been pruned",
-    0};
+    "--pruned-ok", 0, NULL,
+    "exit with 0 if the key had succeeded, and its output is pruned or was not saved", 0};
 static const struct cli_option opt_timeout = {
     "--timeout", 0, "DURATION", "stop the command after this time; its outcome is then unknown", 0};
 static const struct cli_option opt_nothing_on = {"--nothing-happened-on", 0, "STATUS[,STATUS]",
@@ -49,11 +53,10 @@ static const struct cli_option opt_retries = {
     "--retry", 0, "N", "run it again if nothing happened, up to N more times in this call", 0};
 static const struct cli_option opt_retry_pause = {
     "--retry-in", 0, "DURATION", "the pause before the first retry (default: 1s)", 0};
-/* In the order of STRATA_ONCE_PER_HOUR and the periods after it. */
-static const struct cli_option opt_once_per = {"--per", 0, "hour|day|week|month",
-                                               "run it once in each such period", 0};
+static const struct cli_option opt_once_per = {
+    "--per", 0, "PERIOD", "run it once in each hour, day, week, month, or duration such as 15m", 0};
 static const struct cli_option opt_period_zone = {
-    "--tz", 0, "ZONE", "with --per: the time zone; default: this machine's", 0};
+    "--tz", 0, "ZONE", "with --per: the time zone; default: that of the key's first use", 0};
 static const struct cli_option opt_up_to = {
     "--up-to", 0, NULL, "the amount is the most that it can cost; settle the real cost afterwards",
     0};
@@ -89,6 +92,12 @@ static const struct cli_option opt_run_term = {
 #define REPORT_PATIENCE_MS (10ull * 60 * 1000)
 #define REPORT_PAUSE_MS    500
 
+/* Cron calls only once in a period. So --per outlasts the restart of a host, or a laptop's search for a network. */
+#define PERIOD_PATIENCE_MS (5ull * 60 * 1000)
+/* The pauses in an outage grow with it, between these bounds. */
+#define OUTAGE_PAUSE_MS_MIN 500
+#define OUTAGE_PAUSE_MS_MAX 15000
+
 /* After a signal, the time to get the answer and to free the key. Docker kills after 10 s. Seconds. */
 #define GIVE_UP_GRACE_S 8
 
@@ -100,6 +109,15 @@ struct once {
     bool means_nothing[256]; /* by exit status */
     bool cost_unknown;       /* a spend has failed, and may or may not have paid */
     bool refused;            /* our last run ended with such a status, and that is recorded */
+
+    /* The period is that of the call, however long it waits or retries. */
+    int per; /* -1: the key is for all time */
+    char period_key[STRATA_NAME_SIZE_MAX + 1];
+    bool has_period_key; /* otherwise that is only a guess, for want of the ledger */
+    uint64_t began_ms;   /* on ST_CLOCK_BOOT */
+
+    uint32_t failures;  /* of requests for the key */
+    bool was_reachable; /* the ledger answered right after the last of them */
 
     /* Of our own run. */
     uint64_t token;
@@ -179,10 +197,17 @@ static const char *why_private(const struct st_once_result *kept)
     return has_only_note(kept, ST_STR(SECRET_NOTE)) ? "it seems to have a secret" : NULL;
 }
 
-static struct st_buf result_make(struct once *o, const struct child *child)
+/* `token` is that of the run, or 0 for a check. */
+static struct st_buf result_make(struct once *o, const struct child *child, uint64_t token)
 {
-    struct st_once_result kept = {child->process.status, child->cut, st_buf_str(&child->out),
+    struct st_once_result kept = {child->process.status, 0, st_buf_str(&child->out),
                                   st_buf_str(&child->err)};
+    if (kept.err.n > ST_ONCE_STREAM_SIZE_MAX || child->err.failed)
+        kept.cut = ST_ONCE_ERR_CUT;
+    if (child->out.failed || child->process.read_error != 0)
+        kept.cut = ST_ONCE_OUT_CUT;
+    kept.err.n = MIN(kept.err.n, ST_ONCE_STREAM_SIZE_MAX);
+
     struct st_str note = ST_STR("");
     if (cli_given(o->c, &opt_private_output))
         kept = (struct st_once_result){.exit = kept.exit, .err = ST_STR(PRIVATE_NOTE)};
@@ -193,9 +218,10 @@ static struct st_buf result_make(struct once *o, const struct child *child)
         kept.out.n = 0;
         note = ST_STR(SECRET_NOTE);
     }
+    once_output_save(o->c->s, o->key, token, &kept);
 
     struct st_buf result = {.alloc = st_alloc_libc()};
-    st_buf_add_text(&result, cli_format(o->c, ST_ONCE_RESULT_OPENING "%d out=%zu err=%zu cut=%d\n",
+    st_buf_add_text(&result, cli_format(o->c, ST_ONCE_RESULT_OPENING "%d out=%zu err=%zu cut=%u\n",
                                         kept.exit, kept.out.n, kept.err.n + note.n, kept.cut));
     st_buf_add_str(&result, kept.out);
     size_t err_at = result.n;
@@ -206,28 +232,62 @@ static struct st_buf result_make(struct once *o, const struct child *child)
     return result;
 }
 
+/* A script would take a part of the output for all of it. So it gets none, and must say that it needs none. */
+static int replay_without_output(struct once *o, const char *ran, int status, const char *why)
+{
+    struct cli *c = o->c;
+    const char *text = cli_format(c, "not run again: %s %s (%s), but its output %s", o->key,
+                                  status == 0 ? "had succeeded" : "had failed", ran, why);
+    if (cli_given(c, &opt_private_output) || (status == 0 && cli_given(c, &opt_pruned_ok))) {
+        cli_note(c, "%s", text);
+        return status;
+    }
+
+    const char *hint = "do not use another key; with --pruned-ok or --private-output, this call "
+                       "exits with 0, without the output";
+    return cli_error(c, STRATA_CONFLICT, status == 0 ? hint : once_again(o->key).text, "%s", text);
+}
+
 static int replay(struct once *o, const strata_operation *op)
 {
     struct st_once_result k;
     char stamp[OUT_STAMP_SIZE];
     out_stamp(op->ended_ms, stamp);
-    const char *holder = out_holder(op->holder);
+    const char *holder = cli_format(o->c, "%s", out_holder(op->holder));
     if (!out_once_result(op, &k)) {
+        if (out_result_is_cut(op))
+            return replay_without_output(o, stamp, 0, "was too long to save");
+
         cli_note(o->c, "not run again: %s was done %s (%s)%s%s; %s", o->key, stamp, holder,
                  op->evidence[0] != '\0' ? ": " : "", op->evidence,
                  op->result_size > 0 ? "this is its result" : "no output of it was kept");
         fwrite(op->result, 1, op->result_size, stdout);
-        if (out_result_is_cut(op))
-            cli_warn(o->c, OUT_RESULT_CUT);
         return 0;
     }
-    if (why_private(&k) != NULL && !cli_given(o->c, &opt_private_output))
-        return cli_error(o->c, STRATA_CONFLICT,
-                         "do not use another key; with --private-output, this call gives the exit "
-                         "code without the output",
-                         "not run again: %s ran %s (%s, exit %d), but its output was not saved, "
-                         "because %s",
-                         o->key, stamp, holder, k.exit, why_private(&k));
+
+    const char *ran = cli_format(o->c, "%s, %s, exit %d", stamp, holder, k.exit);
+    if (why_private(&k) != NULL)
+        return replay_without_output(
+            o, ran, k.exit, cli_format(o->c, "was not saved, because %s", why_private(&k)));
+    if (k.cut == ST_ONCE_OUT_CUT)
+        return replay_without_output(
+            o, ran, k.exit, "could not be saved whole; `strata op show` has the beginning");
+
+    /* Reading a part ends the loan of the result. */
+    ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf err = st_buf_new();
+    st_buf_add_str(&out, k.out);
+    st_buf_add_str(&err, k.err);
+    int code = STRATA_OK;
+    if ((k.cut & ST_ONCE_OUT_CONTINUES) != 0)
+        code = once_output_load(o->c->s, o->key, op->token, &out);
+    if (code == STRATA_NOT_FOUND)
+        return replay_without_output(o, ran, k.exit, "has been pruned");
+    if (code != STRATA_OK)
+        return cli_fail(o->c, code);
+    out_need_memory(!out.failed && !err.failed);
+    k.out = st_buf_str(&out);
+    k.err = st_buf_str(&err);
 
     /* Scripts take one line of standard error for the note, and the rest for the command's. */
     const char *failed = "";
@@ -239,15 +299,14 @@ static int replay(struct once *o, const strata_operation *op)
                        "; if that exit code means that nothing happened, `--nothing-happened-on %d "
                        "--retry 0` lets a rerun retry future failures; for this one, %s",
                        k.exit, once_again(o->key).text);
-    bool is_private =
-        why_private(&k) != NULL || (k.out.n == 0 && st_str_equal(k.err, ST_STR(PRIVATE_NOTE)));
+    bool is_private = k.out.n == 0 && st_str_equal(k.err, ST_STR(PRIVATE_NOTE));
     cli_note(o->c, "not run again: %s ran %s (%s, exit %d)%s%s", o->key, stamp, holder, k.exit,
              is_private ? "" : "; this is its output", failed);
     fwrite(k.out.p, 1, k.out.n, stdout);
     (void)cli_flush(o->c);
     fwrite(k.err.p, 1, k.err.n, stderr);
-    if (k.cut)
-        cli_warn(o->c, "its output was longer than what is kept");
+    if ((k.cut & ST_ONCE_ERR_CUT) != 0)
+        cli_warn(o->c, "its standard error was longer than what is kept");
     return k.exit;
 }
 
@@ -353,7 +412,7 @@ static int finish(struct once *o, uint64_t token, int executor, const struct chi
             record_end(o, token, executor, cli_format(c, "exit status %d", p->status), ST_STR(""));
         o->refused = code == STRATA_OK && p->forwarded == 0;
     } else {
-        struct st_buf result = result_make(o, child);
+        struct st_buf result = result_make(o, child, token);
         if (result.failed) {
             st_buf_release(&result);
             st_fd_close(&executor);
@@ -449,9 +508,12 @@ static int run(struct once *o, uint64_t token, int executor, uint64_t left_ms)
             : NULL,
         NULL};
     struct child child = {
-        .process = {.argv = o->c->args, .environment = {environment}, .inherit_fd = executor},
+        .process = {.argv = o->c->args,
+                    .environment = {environment},
+                    .inherit_fd = executor,
+                    .relays_late_output = true},
         .timeout_ms = cli_ms(o->c, &opt_timeout, 0),
-        .keep = CHILD_KEEP_ONCE,
+        .keep = ST_ONCE_OUTPUT_SIZE_MAX + 1,
         .output = &output,
     };
     if (cli_given(o->c, &opt_private_output)) {
@@ -520,10 +582,10 @@ static bool record_check(struct once *o, const char *evidence, const struct chil
 {
     struct st_str output = st_buf_str(&check->out);
     bool is_private = cli_given(o->c, &opt_private_output) || becomes_private(o, output);
-    if (!check->cut && !is_private)
+    if (!check->cut && output.n <= ST_ONCE_STREAM_SIZE_MAX && !is_private)
         return reach_op_checked(o->c->s, o->key, evidence, output) == STRATA_OK;
 
-    ST_AUTO(st_buf_release) struct st_buf result = result_make(o, check);
+    ST_AUTO(st_buf_release) struct st_buf result = result_make(o, check, 0);
     if (result.failed)
         return false;
     return reach_op_checked(o->c->s, o->key, evidence, st_buf_str(&result)) == STRATA_OK;
@@ -536,7 +598,7 @@ static bool checked(struct once *o)
     const char *const environment[] = {cli_format(o->c, "STRATA_OP_KEY=%s", o->key), NULL};
     struct child child = {.process = {.argv = argv, .environment = {environment}},
                           .timeout_ms = CHECK_MS_MAX,
-                          .keep = CHILD_KEEP_ONCE,
+                          .keep = ST_ONCE_STREAM_SIZE_MAX + 1,
                           .silent = true};
     char evidence[400];
     out_clean(cli_format(o->c, "the check command ended with 0: %.300s", argv[2]), evidence,
@@ -582,6 +644,73 @@ static int await_end(struct once *o, uint64_t start, uint64_t wait_ms)
     }
 }
 
+static int find_period(struct once *o)
+{
+    if (o->per < 0 || o->has_period_key)
+        return STRATA_OK;
+
+    struct cli *c = o->c;
+    int code =
+        reach_op_period_key(c->s, cli_value(c, &opt_key), o->per, cli_value(c, &opt_period_zone),
+                            st_clock_ms(ST_CLOCK_BOOT) - o->began_ms, o->period_key);
+    o->has_period_key = code == STRATA_OK;
+    if (o->has_period_key)
+        o->key = o->request.key = o->period_key;
+    return code;
+}
+
+/* After a request for the key has failed. True: it has paused, and the caller is to ask again. */
+static bool outlasts(struct once *o, int code)
+{
+    /* Only a local replica can free a key whose grant was never answered. */
+    strata *s = o->c->s;
+    bool is_unanswered = s != NULL && (code == STRATA_OUTCOME_UNKNOWN || code == STRATA_TIMEOUT);
+    if (code != STRATA_UNAVAILABLE && !is_unanswered)
+        return false;
+
+    /* This comes first, since the process may be killed while it waits. */
+    bool is_first = o->failures++ == 0;
+    if (is_first && s != NULL)
+        st_period_note_missed(s, o->period_key);
+
+    uint64_t patience_ms = cli_ms(o->c, &opt_wait, o->per >= 0 ? PERIOD_PATIENCE_MS : 0);
+    uint64_t waited_ms = st_clock_ms(ST_CLOCK_BOOT) - o->began_ms;
+    if (waited_ms >= patience_ms)
+        return false;
+    if (s != NULL &&
+        (!strata_ledger_is_shared(s) || st_ledger_has_moved_away(s) || host_refuses(s)))
+        return false;
+
+    /* The outage may just have ended. But a ledger that answers twice has refused for another reason. */
+    bool is_reachable = s != NULL && !is_unanswered && strata_ledger_catch_up(s, true) == STRATA_OK;
+    if (is_reachable && o->was_reachable)
+        return false;
+    o->was_reachable = is_reachable;
+    if (is_reachable)
+        return true;
+
+    if (is_first)
+        cli_note(o->c, "the ledger does not answer; Strata keeps trying for up to %s",
+                 say_span(patience_ms).text);
+    uint64_t pause_ms = MIN(OUTAGE_PAUSE_MS_MIN + waited_ms / 4, OUTAGE_PAUSE_MS_MAX);
+    pause_for(o, MIN(pause_ms, patience_ms - waited_ms));
+    return true;
+}
+
+/* After STRATA_OP_RUN, signals are postponed until end_if_asked(). */
+static int begin(struct once *o, strata_op_answer *a, uint64_t *left_ms)
+{
+    int code = find_period(o);
+    if (code != STRATA_OK)
+        return code;
+
+    st_postpone_end(give_up, o->c->s, GIVE_UP_GRACE_S);
+    code = reach_op_begin(o->c->s, &o->request, a, left_ms);
+    if (code != STRATA_OK || a->answer != STRATA_OP_RUN)
+        end_if_asked(o, 0, -1);
+    return code;
+}
+
 static int once_run(struct once *o)
 {
     uint64_t start = st_clock_ms(ST_CLOCK_BOOT), wait_ms = cli_ms(o->c, &opt_wait, UINT64_MAX);
@@ -589,11 +718,10 @@ static int once_run(struct once *o)
     for (uint32_t retried_run = 0;;) {
         strata_op_answer a;
         uint64_t left_ms;
-        st_postpone_end(give_up, o->c->s, GIVE_UP_GRACE_S);
-        int code = reach_op_begin(o->c->s, &o->request, &a, &left_ms);
-        if (code != STRATA_OK || a.answer != STRATA_OP_RUN)
-            end_if_asked(o, 0, -1);
+        int code = begin(o, &a, &left_ms);
         if (code != STRATA_OK && st_grant_await_files(o->c->s, start + cli_ms(o->c, &opt_wait, 0)))
+            continue;
+        if (code != STRATA_OK && outlasts(o, code))
             continue;
         if (code != STRATA_OK)
             return cli_fail(o->c, code);
@@ -638,9 +766,10 @@ static int once_with_retries(struct once *o, uint64_t retries)
 /* -1: the key is for all time. */
 static int read_period(struct cli *c)
 {
-    int per = cli_choice(c, &opt_once_per, -1);
-    if (per < 0 && cli_given(c, &opt_once_per))
-        cli_usage(c, "--per is hour, day, week or month, not `%s`", cli_value(c, &opt_once_per));
+    int per = -1;
+    const char *period = cli_value(c, &opt_once_per);
+    if (period != NULL && !typed_period_read(period, &per))
+        cli_usage(c, TYPED_PERIOD_WRONG, say_shown(period).text);
     if (per < 0 && cli_given(c, &opt_period_zone))
         cli_usage(c, "--tz needs --per");
     return per;
@@ -663,7 +792,8 @@ static int once(struct cli *c, const char *budget, uint64_t amount)
         read_nothing(&o, cli_format(c, "%s", cli_value(c, &opt_nothing_on)));
     if (cli_given(c, &opt_check) && o.request.op_class != STRATA_QUERYABLE)
         cli_usage(c, "--check needs --class queryable");
-    int per = read_period(c);
+    o.per = read_period(c);
+    o.began_ms = st_clock_ms(ST_CLOCK_BOOT);
     int error = child_check(cli_host(c), c->args[0]);
     if (error != 0)
         cli_refuse(c, STRATA_USAGE, "nothing was recorded", "cannot run %s: %s", c->args[0],
@@ -672,16 +802,6 @@ static int once(struct cli *c, const char *budget, uint64_t amount)
     if (cli_open(c) != 0)
         return c->status;
     st_grants_set_input(c->s, o.input.text);
-
-    /* The period is that of the call, however long it waits or retries. */
-    char period_key[STRATA_NAME_SIZE_MAX + 1];
-    if (per >= 0) {
-        int code =
-            reach_op_period_key(c->s, o.key, per, cli_value(c, &opt_period_zone), period_key);
-        if (code != STRATA_OK)
-            return cli_fail(c, code);
-        o.key = o.request.key = period_key;
-    }
 
     /* The key is bound to the arguments, not to the directory. */
     struct st_buf parameters = {.alloc = st_alloc_libc()};
@@ -717,12 +837,14 @@ const struct cli_command cli_once_commands[] = {
      "run a command at most once, across all agents and restarts",
      "The first caller of a key runs the command. While it runs, other callers wait; --wait limits "
      "that. As long as the result is kept, later callers get the same output and exit code, byte "
-     "for byte. Strata keeps up to 64,512 bytes each of standard output and standard error. The "
-     "command's environment has STRATA_OP_KEY and STRATA_FENCE.\n\n"
-     "With --per, the command runs once in each hour, day, week or month, on all machines of a "
-     "workspace together. Strata adds the period to the key, as in brief@2026-12-26. A week begins "
-     "on Monday. Give --tz, so that all machines agree on the date. Without it, each uses its own "
-     "time zone, and Strata warns if those differ.\n\n"
+     "for byte. If standard output is over 4 MB, they get none of it, and exit with 113. Standard "
+     "error is cut at 64,512 bytes. The command's environment has STRATA_OP_KEY and STRATA_FENCE. "
+     "What it leaves in the background can go on writing.\n\n"
+     "With --per, the command runs once in each period, on all machines of a workspace together. "
+     "Strata adds the period to the key, as in brief@2026-12-26. Without --tz, the key keeps the "
+     "time zone of its first use.\n\n"
+     "--wait also outlasts an outage of the ledger. With --per, the default for that is 5 minutes, "
+     "and a missed period becomes a pending item.\n\n"
      "A command that fails may have had its effect, so its failure is kept too. `strata pending` "
      "lists it, and an operator can let it run once more with `strata op again`.\n\n"
      "After `op prune` or `archive --drop`, an old key still does not run, but exits with 113. With "
@@ -745,7 +867,7 @@ const struct cli_command cli_once_commands[] = {
      "with 0, the action happened, and the check's output is the result. Only an operator can "
      "declare that nothing happened, because the effect may still arrive.\n\n"
      "The exit code is the command's own. Strata's own exit codes are 110 higher than usual: 113 "
-     "the key stands for another action, 115 timed out, 116 unavailable, 117 in doubt.",
+     "the key stands for another action or its output is lost, 115 timed out, 116 unavailable, 117 in doubt.",
      {{"strata once --key deploy-42 -- ./deploy.sh staging", "deploys once"},
       {"strata once --key brief --per day --tz Europe/Berlin -- ./send-brief",
        "in the crontab of each machine"},

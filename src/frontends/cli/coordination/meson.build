@@ -3,5 +3,6 @@ program_sources += files(
   'cmd_lock.c',
   'cmd_log_ops.c',
   'cmd_once.c',
+  'once_output.c',
   'operator_check.c',
 )

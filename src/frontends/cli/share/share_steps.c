@@ -9,7 +9,6 @@
  */
 #include "frontends/cli/share/share.h"
 
-#include "api/internal/clocks.h"
 #include "api/internal/ephemeral_clone.h"
 #include "api/internal/front_files.h"
 #include "api/internal/front_links.h"
@@ -501,8 +500,6 @@ static int track_folder(struct share *sh)
     /* Tracking it again would end the ignore rules whose lines are gone. */
     bool is_tracked = st_path_is_in_whole_directory(sh->s, "./");
     int code = is_tracked ? STRATA_OK : st_track_whole(sh->s, "./");
-    if (code == STRATA_OK)
-        st_replica_announce_zone(sh->s);
     return outcome(sh, code == STRATA_OK ? st_replica_announce_return(sh->s) : code);
 }
 

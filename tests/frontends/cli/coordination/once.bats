@@ -222,22 +222,84 @@ EOF
     try 1 op show k
 }
 
-@test "output larger than what is kept passes through whole and is kept cut" {
-    status=0
-    "$STRATA" once --key big -- sh -c "$effect; head -c 200000 /dev/zero; exit 3" >one || status=$?
-    [ "$status" -eq 3 ]
-    [ "$(stat -c %s one)" -eq 200000 ]
-    "$STRATA" once --key big -- sh -c "$effect; head -c 200000 /dev/zero; exit 3" >two 2>err || status=$?
-    [ "$status" -eq 3 ]
-    [ "$(stat -c %s two)" -eq 64512 ]
-    grep -q "longer than what is kept" err
-    ran 1
+@test "a long output is replayed byte for byte, and no list shows its parts" {
+    { seq 300000 && head -c 4194304 /dev/urandom; } | head -c 4194304 >whole
+    for size in 64512 64513 4194304; do
+        for _ in first later; do
+            "$STRATA" once --key "k$size" -- sh -c "$effect; head -c $size whole" >out
+            head -c $size whole | cmp - out
+        done
+    done
+    ran 3
+    same "$(strata op list | wc -l)" 3
+    hasnt "$(strata log --ops)" strata:text
+    strata log verify
+}
+
+@test "of an output over 4 MB, a later caller gets nothing" {
+    local big="$effect; head -c 4194305 /dev/zero"
+    "$STRATA" once --key big -- sh -c "$big" >one
+    [ "$(stat -c %s one)" -eq 4194305 ]
+    try 113 once --key big --quiet -- sh -c "$big"
+    same "$output" ""
+    has "$stderr" "had succeeded"
+    for option in --pruned-ok --private-output; do
+        "$STRATA" once --key big $option -- sh -c "$big" >two
+        [ ! -s two ]
+    done
+
+    run ! sh -c '"$STRATA" once --key bad -- sh -c "$0; exit 3" >/dev/null' "$big"
+    try 113 once --key bad --pruned-ok -- sh -c "$big; exit 3"
+    has "$stderr" "had failed"
+    try 3 once --key bad --private-output -- sh -c "$big; exit 3"
+    ran 2
+}
+
+@test "a long standard error is cut, and does not stop the replay" {
+    strata once --key loud -- sh -c 'seq 99999 >&2; echo result' >/dev/null 2>&1
+    try 0 once --key loud -- sh -c 'seq 99999 >&2; echo result'
+    same "$output" result
+    has "$stderr" "standard error was longer"
+}
+
+@test "of a result that 0.11.0 has cut, only a whole standard output is replayed" {
+    saved() { # saved KEY SIZE_OF_OUTPUT SIZE_OF_ERROR
+        try 117 once --key "$1" -- sh -c 'kill -9 $$'
+        { echo "strata-result 1 exit=0 out=$2 err=$3 cut=1" && seq 99999 | head -c $(($2 + $3 - 1)) && printf x; } |
+            strata op report "$1" --token "$(strata op show "$1" --json | jq .data.token)" --result -
+    }
+    saved out 64512 0
+    try 113 once --key out -- sh -c 'kill -9 $$'
+    saved err 2 64512
+    try 0 once --key err -- sh -c 'kill -9 $$'
+    same "$output" 1
 }
 
 @test "a descendant that goes on printing is not waited for" {
     status=0
-    timeout 5 "$STRATA" once --key yes -- sh -c 'yes & exit 3' >out || status=$?
+    timeout 5 "$STRATA" once --key yes -- sh -c 'yes & echo $! >pid; exit 3' >/dev/null 3>&- || status=$?
+    kill "$(cat pid)"
     [ "$status" -eq 3 ]
+}
+
+@test "a server in the background goes on writing, also if nobody reads" {
+    echo '(until [ -e go ]; do sleep 0.1; done; echo out; echo err >&2; sleep 0.3; echo more; touch "$1") & echo deployed' >deploy
+    "$STRATA" once --key logged -- sh deploy logged >out 2>err 3>&-
+    { "$STRATA" once --key unread -- sh deploy unread 2>&1 && touch ended; } 3>&- | head -n 1
+    [ -e ended ]
+    touch go
+    eventually test -e logged -a -e unread
+    eventually grep -q more out
+    same "$(xargs <out) $(cat err)" "deployed out more err"
+    try 0 once --key logged -- sh deploy logged
+    same "$output" deployed
+}
+
+@test "what a filter prints just after the command's end is saved too" {
+    for _ in first later; do
+        try 0 once --key filtered -- bash -c 'exec > >(sleep 0.05; cat); echo last'
+        same "$output" last
+    done
 }
 
 @test "closed standard descriptors do not let answers into the state" {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# `once --per`: once in each hour, day, week or month.
+# `once --per`: once in each period.
 
 load ../../../support/pending
 
@@ -45,6 +45,35 @@ needs_zones() { [ -f /usr/share/zoneinfo/Europe/Berlin ] || skip "needs tzdata";
     ran brief@2032-W52 brief@2032-W53 brief@2033-W01 brief@2033-01 brief@2033-02
 }
 
+@test "a duration counts from midnight or Monday, and means the same as the word for it" {
+    for time in 07:01 07:14 07:16; do at "2031-03-04 $time" --per 15m --tz UTC; done
+    at "2031-03-04 07:40" --per 1h --tz UTC
+    for per in day 24h week 7d; do at "2031-03-04 12:00" --per $per --tz UTC; done
+    at "2031-03-20 12:00" --per 2w --tz UTC
+    at "2031-03-04 09:01:40" --per 90s --tz UTC
+    ran brief@2031-03-04T07:{00,15}Z brief@2031-03-04 brief@2031-W10 brief@2031-03-17T00:00Z brief@2031-03-04T09:01:30Z
+    try 0 op begin --key other --per 15m
+    has "$output" other@
+}
+
+@test "a change of the clocks splits no period of several hours" {
+    needs_zones
+    for time in "10-25 23:00" "10-26 00:30" "10-26 01:30" "10-26 04:30" "10-26 05:30"; do
+        at "2031-$time" --per 6h --tz Europe/Berlin
+    done
+    ran brief@2031-10-25T22:00Z brief@2031-10-26T05:00Z
+}
+
+@test "a key keeps the zone of its first use, also after pruning" {
+    needs_zones
+    TZ=Asia/Tokyo at "2031-03-04 22:00" --per day
+    TZ=UTC at "2031-03-04 22:10" --per day
+    SOAK_CLOCK_S=$((10 * 365 * 86400)) person 0 op prune --older-than 1d
+    TZ=UTC at "2031-03-05 22:00" --per day
+    at "2031-03-07 22:00" --per day --tz UTC
+    ran brief@2031-03-05 brief@2031-03-06 brief@2031-03-07
+}
+
 @test "a clock that was ahead uses up neither the days between nor the day that it showed" {
     for day in 10 01 02 10 10; do at "2031-03-$day 07:00" --per day --tz UTC; done
     ran brief@2031-03-10 brief@2031-03-01 brief@2031-03-02 brief@2031-03-10.2
@@ -56,7 +85,10 @@ needs_zones() { [ -f /usr/share/zoneinfo/Europe/Berlin ] || skip "needs tzdata";
 }
 
 @test "a wrong period, zone or key is refused, and nothing runs" {
-    try 112 once --key k --per year -- touch ran
+    for per in year 15 0m 1500ms 367d; do
+        try 112 once --key k --per $per -- touch ran
+        try 2 op begin --key k --per $per
+    done
     try 112 once --key k --tz UTC -- touch ran
     try 112 once --key k --per day --tz Mars/Olympus -- touch ran
     has "$stderr" Mars/Olympus

@@ -74,7 +74,7 @@ start() { # KEY [OPTION...]
     try 7 op begin --key mail --retry
 }
 
-@test "the replay of a cut result says so" {
+@test "a cut result is not replayed" {
     start whole
     seq 99999 | head -c 131071 | strata op report whole --token "$token" --result -
     try 8 op begin --key whole --json
@@ -82,20 +82,18 @@ start() { # KEY [OPTION...]
 
     start long
     seq 99999 | strata op report long --token "$token" --result -
-    try 8 op begin --key long --json
-    json '.data.operation.result_cut'
-    try 8 op begin --key long --quiet
-    has "$stderr" "only the beginning"
+    try 9 op begin --key long --json
+    json '.data.answer == "replay" and .data.operation.result_cut and .data.operation.result == null'
+    try 9 op begin --key long --quiet
+    same "$output" ""
+    has "$stderr" "too long to save"
 }
 
-@test "once says that an output was cut, also with --quiet and for that of a check" {
-    strata once --key long -- seq 99999 >/dev/null
-    try 0 once --quiet --key long -- seq 99999
-    has "$stderr" "longer than what is kept"
-
+@test "once replays no part of the long output of a check" {
     try 117 once --key found --class queryable -- sh -c 'kill -9 $$'
-    try 0 once --key found --class queryable --check 'seq 99999' -- sh -c 'kill -9 $$'
-    has "$stderr" "longer than what is kept"
+    try 113 once --key found --class queryable --check 'seq 99999' -- sh -c 'kill -9 $$'
+    same "$output" ""
+    has "$stderr" "had succeeded"
     try 0 op show found --json
     json '.data.result_cut'
 }

@@ -96,17 +96,76 @@ signalled() { # signalled SIGNAL NUMBER_OF_PUSH COMMAND...
     hasnt "$(strata pending)" clock
 }
 
-@test "without --tz, different time zones cause a warning" {
+# Late in the evening, Tokyo has the next date.
+at_22_utc() {
     [ -f /usr/share/zoneinfo/Asia/Tokyo ] || skip "needs tzdata"
-    TZ=Asia/Tokyo effect 0 brief --per day
-    same "$stderr" ""
+    pass_time $((86400 - $(date +%s) % 86400 + 22 * 3600))
+}
 
+@test "without --tz, the first machine's zone counts, also if both begin at once" {
+    at_22_utc
+    TZ=Asia/Tokyo effect 0 brief --per day
+    (on b && TZ=UTC effect 0 brief --per day)
+    ran 1
+
+    on_next_pushes "(cd '$TOP/b' && TZ=UTC '$STRATA' once --key race --per day -- sh -c \"echo race >>'$EFFECTS'; echo result of race\" >/dev/null); push"
+    TZ=Asia/Tokyo effect 0 race --per day
+    ran 2
+}
+
+@test "a key that 0.11.0 has used goes on in the zone of its last run" {
+    at_22_utc
+    strata fact set strata:replicas "$(strata status --json | jq -r .data.replica).zone" Asia/Tokyo
+    effect 0 "brief@$(date -u -d '+2 days' +%F)"
     on b
     TZ=UTC effect 0 brief --per day
-    has "$stderr" "time zone UTC, and another has Asia/Tokyo"
-    has "$stderr" --tz
-    TZ=UTC effect 0 brief --per day --tz Asia/Tokyo
-    hasnt "$stderr" --tz
-    TZ=Asia/Seoul effect 0 brief --per day
-    hasnt "$stderr" --tz
+    ran 1
+    pass_time 86400
+    TZ=UTC effect 0 brief --per day
+    ran 2
+}
+
+@test "--wait outlasts an outage, and --per does so by default, in the period of the call" {
+    pass_time $((86400 - $(date +%s) % 86400 + 86400 - 60))
+    through_outage() {
+        mv "$TOP/hub" "$TOP/away"
+        "$STRATA" once --key "$@" -- sh -c 'echo "$STRATA_OP_KEY" >>"$EFFECTS"' 2>said 3>&- &
+        patiently grep -q "keeps trying" said
+        pass_time 120
+        mv "$TOP/away" "$TOP/hub"
+        wait $!
+        rm said
+    }
+    through_outage brief --per day --tz UTC
+    through_outage mail --wait 10m
+    same "$(xargs <"$EFFECTS")" "brief@$(date -u -d '+1 day' +%F) mail"
+    try 0 pending --json
+    json '.data.total == 0'
+}
+
+@test "a missed period is pending on all machines, until it has run or is dismissed" {
+    pass_time $((86400 - $(date +%s) % 86400 + 43200))
+    missed() { strata pending --json | jq -r '[.data.cases[] | select(.evidence.missed).subject | sub("@.*"; "")] | sort | join(" ")'; }
+    mv "$TOP/hub" "$TOP/away"
+    effect 116 brief --per day --tz UTC --wait 100ms
+    effect 116 backup --per day --tz UTC --wait 100ms
+    effect 116 plain
+    try 6 op begin --key program --per day --tz UTC --wait 100ms
+    same "$(missed)" "backup brief program"
+
+    mv "$TOP/away" "$TOP/hub"
+    strata sync
+    on b
+    effect 0 brief --per day --tz UTC
+    same "$(missed)" "backup program"
+    try 0 pending --json
+    mapfile -t answer < <(jq -r '.data.cases[] | select(.subject | startswith("backup")) | .answers[0].argv[]' <<<"$output")
+    person 0 "${answer[@]}"
+    same "$(missed)" program
+}
+
+@test "a long output is replayed whole on the other machine" {
+    strata once --key export -- seq 50000 >first
+    (on b && strata once --key export -- seq 50000) | cmp - first
+    same "$(wc -l <first)" 50000
 }

@@ -1,0 +1,55 @@
+/* once_output.c - see once_output.h. */
+#include "frontends/cli/coordination/once_output.h"
+
+#include "actions/remote/local_or_remote.h"
+#include "base/util/text_scan.h"
+
+/* `redact` would miss a secret that spans two parts. So a part ends with a line, if that leaves it half full. */
+static struct st_str take_part(struct st_str *rest, size_t size_max)
+{
+    if (rest->n <= size_max)
+        return st_take_front(rest, rest->n);
+
+    size_t size = size_max;
+    while (size > size_max / 2 && rest->p[size - 1] != '\n')
+        size--;
+    return st_take_front(rest, rest->p[size - 1] == '\n' ? size : size_max);
+}
+
+void once_output_save(strata *s, const char *key, uint64_t token, struct st_once_result *kept)
+{
+    struct st_str rest = kept->out;
+    bool is_whole = kept->cut != ST_ONCE_OUT_CUT && rest.n <= ST_ONCE_OUTPUT_SIZE_MAX;
+    kept->out = take_part(&rest, ST_ONCE_STREAM_SIZE_MAX);
+    if (rest.n > 0)
+        kept->cut |= ST_ONCE_OUT_CONTINUES;
+
+    for (uint64_t number = 0; is_whole && rest.n > 0; number++) {
+        ST_AUTO(st_buf_release) struct st_buf part = st_buf_new();
+        struct st_str bytes = take_part(&rest, STRATA_RESULT_SIZE_MAX - 1);
+        st_buf_add_char(&part, rest.n > 0 ? '+' : '.');
+        st_buf_add_str(&part, bytes);
+        is_whole = token != 0 && !part.failed &&
+                   reach_output_part_put(s, key, token, number, st_buf_str(&part)) == STRATA_OK;
+    }
+    if (!is_whole)
+        kept->cut = ST_ONCE_OUT_CUT;
+}
+
+int once_output_load(strata *s, const char *key, uint64_t token, struct st_buf *out)
+{
+    for (uint64_t number = 0; number < ST_ONCE_PARTS_MAX; number++) {
+        struct st_str part;
+        int code = reach_output_part_get(s, key, token, number, &part);
+        if (code != STRATA_OK)
+            return code;
+
+        bool is_last = st_take_text(&part, ".");
+        if (!is_last && !st_take_text(&part, "+"))
+            break;
+        st_buf_add_str(out, part);
+        if (is_last)
+            return STRATA_OK;
+    }
+    return STRATA_NOT_FOUND;
+}
