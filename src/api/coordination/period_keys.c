@@ -247,13 +247,17 @@ static int choose_first_zone(strata *s, const char *key, int per, char zone[ST_Z
         run.has_zone = has_name && explains_run(&run, zone);
         (void)strata_fact_each(s, &query, consider_zone, &run);
     }
-    if (run.token != 0 && !run.has_zone && explains_run(&run, "UTC")) /* a CI job left no zone */
+
+    /* A CI job has left no zone. */
+    if (run.token != 0 && !run.has_zone && explains_run(&run, "UTC")) {
         strcpy(zone, "UTC");
-    else if (!run.has_zone && !has_name) {
-        st_lib_fail(s, ST_INVALID, "the time zone of this machine has no name");
-        return st_lib_hint(s, "nothing was recorded; give one, as in --tz Europe/Berlin");
+        return STRATA_OK;
     }
-    return STRATA_OK;
+    if (run.has_zone || has_name)
+        return STRATA_OK;
+
+    st_lib_fail(s, ST_INVALID, "the time zone of this machine has no name");
+    return st_lib_hint(s, "nothing was recorded; give one, as in --tz Europe/Berlin");
 }
 
 /* Loads the given zone, or else that of the key. If the key has none yet, `may_record` gives it one. */

@@ -50,7 +50,7 @@ const struct st_held_one *st_task_holder_within(strata *s, const char *entity)
     return NULL;
 }
 
-struct restoring {
+struct task_restoring {
     const char *entity;
     bool is_claimed;
     struct st_op ops[2]; /* the new state and reason; their values are lent by the arena */
@@ -93,7 +93,7 @@ bool st_line_was_deleted_by(strata *s, const char *entity, struct st_dot record)
 /* Within a read. STRATA_EXISTS: the task stays as it is. */
 static int plan_restoring(strata *s, void *arg)
 {
-    struct restoring *r = arg;
+    struct task_restoring *r = arg;
     struct task_reasons reasons = {0};
     struct st_str shown;
     struct st_attribute a;
@@ -138,7 +138,7 @@ static int plan_restoring(strata *s, void *arg)
 /* Nearly always there is nothing to do, so the append lock is taken only after a first look. */
 static int restore(strata *s, const char *entity, bool is_claimed)
 {
-    struct restoring r = {.entity = entity, .is_claimed = is_claimed};
+    struct task_restoring r = {.entity = entity, .is_claimed = is_claimed};
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;

@@ -95,6 +95,12 @@ class Output(RemoteWorld):
         self.assertEqual(self.data("op", "show", "k")["runs"], 1)
         self.assertEqual(self.local("op", "output", "k").stdout, b"\xff\0x")
 
+    def test_a_long_output_comes_back_whole(self) -> None:
+        words = ["once", "--key", "k", "--per", "52w", "--", "seq", "60000"]
+        for done in self.job(*words), self.job(*words), self.local(*words):
+            self.assertEqual(done.stdout.split(), [b"%d" % n for n in range(1, 60001)])
+        self.assertEqual(len(self.data("op", "list")), 1)
+
     def test_private_output_never_reaches_the_server(self) -> None:
         env = {"TOKEN": "ghp_" + "A1b2" * 9}
         for key, ending, status in ("failed", "exit 3", 3), ("killed", "kill -9 $$", 117):

@@ -62,6 +62,7 @@ class Hooks(RemoteWorld):
         self.relay.go_silent()
         self.assertIn(b"was NOT made", self.hook("pre-tool", MAIL, status=2).stderr)
         self.hook("pre-tool", EDIT)
+        self.assertIn(b"is not recorded", self.hook("post-tool", MAIL, {"tool_response": "sent"}).stdout)
 
 
 if __name__ == "__main__":

@@ -435,7 +435,9 @@ class Session(unittest.TestCase):
             self.assertTrue(s.tool("once_begin", key=key, what="mail")["structuredContent"]["go"])
         said = s.text("once_report", key="long", outcome="done", result="x" * 140000)
         self.assertIn("first 131072 bytes", said)
-        self.assertIn("xxx", s.text("once_begin", key="long", what="mail"))
+        replayed = s.text("once_begin", key="long", what="mail")
+        self.assertIn("too long to save", replayed)
+        self.assertNotIn("xxx", replayed)
         self.assertIn("nothing happened", s.text("once_report", key="odd", outcome="nothing_happened", result="no\u0007"))
         for text in ("\u001b[32mok\u001b[0m", "x" * 140000):
             s.tool("add", title="print")

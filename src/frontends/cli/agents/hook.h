@@ -68,7 +68,7 @@ void hook_post_tool(struct hook *h);
 
 /* --- hook_once.c, hook_once_deadline.c: listed tools ------------------------------------------ */
 
-/* Asks the workspace. False after an error. */
+/* Asks the workspace. After an error, true for a successful call of a tool that is not the client's own. */
 bool hook_once_is_listed(struct hook *h);
 /* Begins the operation of the call, or refuses the call. */
 void hook_once_begin(struct hook *h);

@@ -171,7 +171,10 @@ static bool look_says_listed(void)
 
 bool hook_once_is_listed(struct hook *h)
 {
-    return look(h, h->tool_name) == STRATA_OK && look_says_listed();
+    /* Without an answer, the result of such a tool may be lost. The agent has to learn that. */
+    if (look(h, h->tool_name) != STRATA_OK)
+        return h->tool == TOOL_OTHER && !is_set(h->input, "error");
+    return look_says_listed();
 }
 
 /* After look(): ends the open calls that the client has denied without a hook. */
