@@ -116,7 +116,7 @@ at_22_utc() {
 @test "a key that 0.11.0 has used goes on in the zone of its last run" {
     at_22_utc
     strata fact set strata:replicas "$(strata status --json | jq -r .data.replica).zone" Asia/Tokyo
-    effect 0 "brief@$(date -u -d '+2 days' +%F)"
+    try 0 once --key "brief@$(date -u -d '+2 days' +%F)" -- sh -c "echo brief >>'$EFFECTS'; echo result of brief"
     on b
     TZ=UTC effect 0 brief --per day
     ran 1
