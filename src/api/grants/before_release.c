@@ -13,6 +13,7 @@
 #include "api/grants/pulled_files.h"
 #include "api/replicas/replicas.h"
 #include "base/os/trace.h"
+#include "engine/privacy/secret_formats.h"
 #include "engine/strong/ledger/ledger_notes.h"
 
 #include <sys/param.h>
@@ -41,11 +42,14 @@ struct staying_files {
     bool failed;
 };
 
+/* The ledger gets these names. */
 static void add_changed(struct st_grant_step *step, const char *path)
 {
     const struct st_file_entry *e = st_files_entry(step->s, path);
     bool may_be_named = e == NULL || !st_entry_has_private_name(e);
-    if (may_be_named && st_name_check(st_str_of(path)) == ST_OK)
+    struct st_str name = st_str_of(path);
+    if (may_be_named && st_name_check(name) == ST_OK &&
+        !st_secret_next(&name, &(struct st_found_secret){0}))
         st_buf_add_item(&step->changed, st_str_of(path));
 }
 

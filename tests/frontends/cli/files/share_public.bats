@@ -243,3 +243,11 @@ has_item() { # has_item FOLDER true|false
     git -C a remote set-url --push origin "$HUB"
     is_public origin true
 }
+
+@test "a release names no file on a remote that has no answer" {
+    turn_public
+    put a/local-name.md 0
+    try 0 -C a track local-name.md
+    try 0 -C a lock deploy -- sh -c "echo 1 >'$TOP/a/local-name.md'"
+    is_not_on_hub local-name
+}
