@@ -203,7 +203,7 @@ static void look_at_dependency(void *arg, const char *path, enum st_dependence d
     if (search->cause != ST_OUTDATED_NOT)
         return;
 
-    *search = (struct outdated_search){step, .facts = {dependence}};
+    *search = (struct outdated_search){step, .facts = {.dependence = dependence}};
     st_format_whole(search->path, sizeof search->path, "%s", path);
     look_here(search);
     (void)st_stuck_file_each(step->s, look_at_stuck, search);
