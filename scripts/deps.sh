@@ -19,7 +19,7 @@ check="libcmocka-dev bats jq python3 git procps openssl strace libfuse3-dev"
 check_long="mandoc valgrind clang libclang-rt-dev lld spin bubblewrap socat ripgrep zsh fish mount
        rsync xfsprogs btrfs-progs bindfs exfat-fuse exfatprogs chromium nodejs npm xxd
        iproute2 nftables gh mkdocs python3-yaml openssh-client libnss-wrapper
-       git-lfs git-crypt cmake golang-go python3-venv python3-pip python3-pytest python3-setuptools python3-wheel"
+       git-lfs git-crypt pre-commit cmake golang-go python3-venv python3-pip python3-pytest python3-setuptools python3-wheel"
 style="clang-format clang-tidy shellcheck mypy pyflakes3 jq nodejs npm"
 dist="make git tcl jq nodejs npm dpkg-dev xz-utils"
 check_dist="bats curl debootstrap lintian busybox-static qemu-user ruby"

@@ -90,8 +90,8 @@ static const struct st_local_row in_state[] = {
 static const struct st_local_row in_views[] = {
     {"files tracked ignore-rules", ST_COPY, ST_NO_TEXT, "The lists of views, of tracked files with their exceptions, and of ignore rules."},
     {"displaced/", ST_OMIT, ST_SWEEP_OR_DELETE, "Replaced files to which a program may still write."},
-    {"git-position git-index* git-merge pulled-*", ST_COPY, ST_NO_TEXT,
-     "Where Git was at the last update, its index, the merge driver's last run, and a queue's last recorded commit."},
+    {"git-position git-index* git-unstaged git-merge pulled-*", ST_COPY, ST_NO_TEXT,
+     "Where Git was at the last update, its index, what has yet to be staged, the merge driver's last run, and a queue's last recorded commit."},
     {"new-folders unreceived guessed", ST_COPY, ST_NO_TEXT,
      "Folders that wait until they are quiet; shared files that a directory lacks; files that a guess has changed."},
     {"named-local erased-untold outside-*", ST_COPY, ST_NO_TEXT, "Which notices Strata has given, or still owes."},

@@ -65,15 +65,23 @@ static const char *const for_landing[] = {
     "merge.log=false",         "merge.verifySignatures=false", NULL};
 
 /* After an HTTP 401, Git tells each helper to erase the credential, even if the host has only failed. No call
- * can ask for a new one. So one helper replaces the user's, and passes on to them all requests but `erase`.
+ * can ask the user for a new one. So one helper replaces the user's, and passes all requests on to them. If they have
+ * no other credential after an `erase`, it stores the old one again.
  * It restores their list by cutting Git's parameters off at the mark. A helper may be set for a URL's path,
  * so ours has to get the path. */
 #define LOGINS_MARK "strata.keepsLogins"
 static const char *const keeping_logins[] = {
     (LOGINS_MARK "=true"), "credential.useHttpPath=true", "credential.helper=",
     ("credential.helper=!f() { GIT_CONFIG_PARAMETERS=${GIT_CONFIG_PARAMETERS%%?" LOGINS_MARK "*}; "
-     "case $1 in get) git credential fill || echo quit=1;; store) git credential approve;; esac; "
-     "}; f"),
+     "case $1 in "
+     "get) git credential fill || echo quit=1;; "
+     "store) git credential approve;; "
+     "erase) old=$(cat); trap : HUP INT TERM; "
+     "printf '%s\\n' \"$old\" | git credential reject; "
+     "printf '%s\\n' \"$old\" | grep -v -e ^password -e ^oauth_ -e ^credential= | "
+     "GIT_ASKPASS= git credential fill >/dev/null 2>&1 || "
+     "printf '%s\\n' \"$old\" | git credential approve;; "
+     "esac; }; f"),
     NULL};
 
 /* The variable keeps Git Credential Manager from opening a window. credential.interactive=false would too,

@@ -14,6 +14,7 @@ library_sources += files(
   'git_refusal.c',
   'git_remote.c',
   'git_repair.c',
+  'git_running.c',
   'git_ssh.c',
   'git_ssh_settings.c',
   'git_url.c',

@@ -31,6 +31,18 @@ bool st_process_facts(uint32_t id, struct st_process_facts *out)
     return true;
 }
 
+uint64_t st_process_age_ms(const struct st_process_facts *facts)
+{
+    uint64_t start_ms = facts->start * 1000 / (uint64_t)sysconf(_SC_CLK_TCK);
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
+    return now_ms > start_ms ? now_ms - start_ms : 0;
+}
+
+bool st_process_directory(uint32_t id, char out[ST_PATH_SIZE])
+{
+    return st_link_read(st_path_in("/proc", "%" PRIu32 "/cwd", id).text, out);
+}
+
 bool st_process_group_has_only_zombies(uint32_t group)
 {
     DIR *processes = st_process_place() != 0 ? opendir("/proc") : NULL;

@@ -1,6 +1,8 @@
 /* other_process.c - the portable part of other_process.h. */
 #include "base/os/other_process.h"
 
+#include "base/os/os_internal.h"
+
 #include <errno.h>
 #include <signal.h>
 
@@ -45,4 +47,24 @@ bool st_process_runs_program(uint32_t id, const char *program)
         if (at == 0 ? !is_program(words, "node") : words[at] != '-')
             return is_program(words + at, program);
     return false;
+}
+
+struct directory_search {
+    const char *directory;
+    void (*visit)(void *arg, uint32_t id);
+    void *arg;
+};
+
+static void visit_if_in_directory(void *arg, pid_t id)
+{
+    const struct directory_search *search = arg;
+    char directory[ST_PATH_SIZE];
+    bool is_known = id > 0 && st_process_directory((uint32_t)id, directory);
+    if (is_known && strcmp(directory, search->directory) == 0)
+        search->visit(search->arg, (uint32_t)id);
+}
+
+void st_process_each_in(const char *directory, void (*visit)(void *arg, uint32_t id), void *arg)
+{
+    st_os_each_process(visit_if_in_directory, &(struct directory_search){directory, visit, arg});
 }

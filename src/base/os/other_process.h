@@ -20,6 +20,8 @@ enum st_process_fate st_process_fate(const struct st_process_name *name);
 uint32_t st_process_parent(uint32_t id);
 /* Whether its program has this name, apart from an extension. For Node, the script counts. */
 bool st_process_runs_program(uint32_t id, const char *program);
+/* Visits the processes that have this working directory, given as a path without links. */
+void st_process_each_in(const char *directory, void (*visit)(void *arg, uint32_t id), void *arg);
 
 /* --- what each system has to provide ---------------------------------------------------------- */
 
@@ -29,6 +31,8 @@ struct st_process_facts {
     bool zombie;
 };
 bool st_process_facts(uint32_t id, struct st_process_facts *out);
+uint64_t st_process_age_ms(const struct st_process_facts *facts);
+bool st_process_directory(uint32_t id, char out[ST_PATH_SIZE]);
 /* Whether the group has members, and all of them have ended. False if that cannot be seen. */
 bool st_process_group_has_only_zombies(uint32_t group);
 /* Equal for two processes if ids and start times mean the same to both. 0: unknown. */

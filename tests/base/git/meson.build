@@ -5,6 +5,7 @@ command_tests += {'git-reftable': files('reftable.bats')}
 command_tests += {'ssh-multiplexing': files('ssh.bats')}
 library_tests += {'git_ssh': files('test_git_ssh.c')}
 library_tests += {'git_questions': files('test_git_questions.c')}
+library_tests += {'git_running': files('test_git_running.c')}
 library_tests += {'git_url': files('test_git_url.c')}
 library_tests += {'git_address': files('test_git_address.c')}
 library_tests += {'git_answer': files('test_git_answer.c')}

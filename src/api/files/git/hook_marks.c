@@ -1,6 +1,7 @@
 /* hook_marks.c - see hook_marks.h. */
 #include "api/files/git/hook_marks.h"
 
+#include "api/files/git/jujutsu.h"
 #include "api/files/git/texts.h"
 #include "api/internal/front_git.h"
 #include "base/git/git_layout.h"
@@ -59,7 +60,8 @@ bool st_git_has_marks(const struct st_git_activity *a)
 static bool marks_are_complete(struct st_git_activity *a)
 {
     int64_t marked_ns = written_ns(a, ST_GIT_INDEX_MARK);
-    if (marked_ns == 0 || marked_ns < written_ns(a, "index"))
+    bool has_jj_acted = st_jj_checkout_ns(a->s->files->root) > a->last.saved_ns;
+    if (marked_ns == 0 || marked_ns < written_ns(a, "index") || has_jj_acted)
         return false;
 
     bool has_unmarked_move = a->write_mark_ns < a->last.saved_ns && has_writing_move(a);
@@ -68,12 +70,22 @@ static bool marks_are_complete(struct st_git_activity *a)
            has_restore_hook(a->s);
 }
 
-/* `git clean` runs no hook, and removes the files that a reset has unstaged. */
+/* The removal of a file changes its folder, or removes that too. */
+int64_t st_git_removed_by_ns(const struct st_git_activity *a, const char *path)
+{
+    struct st_pathname folder = st_path_in(a->s->files->root, "%s", path);
+    int64_t changed_ns = 0;
+    while (changed_ns == 0 && st_path_cut_name(folder.text))
+        changed_ns = st_file_stamp_follow(folder.text).ctime_ns;
+    return changed_ns;
+}
+
+/* `git clean` runs no hook, and removes the files that a reset has unstaged. A file that was gone before is a writer's. */
 static bool may_be_cleaned(struct st_git_activity *a, const char *path, int64_t from_ns,
                            int64_t until_ns)
 {
     int64_t reset_ns = written_ns(a, ST_GIT_RESET_MARK);
-    if (reset_ns < from_ns || reset_ns > until_ns)
+    if (reset_ns < from_ns || reset_ns > until_ns || st_git_removed_by_ns(a, path) < reset_ns)
         return false;
 
     for (const struct st_head_move *move = a->moves; move < a->moves + a->move_count; move++) {

@@ -11,10 +11,12 @@ library_sources += files(
   'home_repository.c',
   'hook_marks.c',
   'ignored_paths.c',
+  'jujutsu.c',
   'position.c',
   'queue_commits.c',
   'staging.c',
   'texts.c',
   'unfinished_pull.c',
   'unmerged_files.c',
+  'users_git.c',
 )

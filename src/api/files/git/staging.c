@@ -5,6 +5,7 @@
 #include "api/files/git/directory_questions.h"
 #include "api/files/git/head_files.h"
 #include "api/files/git/texts.h"
+#include "api/files/git/users_git.h"
 #include "api/files/list/followed_links.h"
 #include "api/files/versions/presence.h"
 #include "base/os/path_names.h"
@@ -13,6 +14,16 @@
 #define PACKED_FILES_MIN 100
 /* Files that go into one pack are read into memory first. Bytes. */
 #define PACK_INPUT_SIZE ((size_t)32 * 1024 * 1024)
+
+/* A list of changes for the index has one of these in front of each path, and a NUL behind it. */
+#define TO_ADD    "+"
+#define TO_REMOVE "-"
+
+static void add_change(struct st_buf *changes, const char *kind, const struct st_file_entry *e)
+{
+    st_buf_add_text(changes, kind);
+    st_buf_add_item(changes, st_str_of(e->path));
+}
 
 /* Where records travel with commits, that is for `git pull`. In a job, it is for `git clean`. */
 static bool stages_shared_files(const strata *s)
@@ -143,24 +154,39 @@ static int stage(strata *s, const struct st_map *paths)
 }
 
 /* An autostash would bring back a file that is staged and missing. Behind a link, Git removes it only by force. */
-static void stage_deletions(strata *s)
+static void stage_deletions(strata *s, struct st_str candidates)
 {
     ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
-    const struct st_file_list *r = &s->files->registry;
-    for (size_t i = 0; i < r->count; i++) {
-        const struct st_file_entry *e = &r->list[i];
+    while (candidates.n > 0) {
+        struct st_str path = st_take_until(&candidates, '\0');
         struct st_file_stamp stamp;
-        bool was_on_disk = e->file.base[0] != '\0' || s->files->caller == ST_CALLED_AFTER_PULL;
-        bool has_gone = e->is_dropped && e->scope == ST_SCOPE_DIRECTORY && was_on_disk;
-        if (has_gone && !st_path_is_linked(s, e->path) &&
-            st_files_stamp(s, e->path, &stamp) == ST_TYPE_MISSING)
-            st_buf_add(&paths, e->path, strlen(e->path) + 1);
+        if (st_take_text(&path, TO_REMOVE) && !st_path_is_linked(s, path.p) &&
+            st_files_stamp(s, path.p, &stamp) == ST_TYPE_MISSING)
+            st_buf_add_item(&paths, path);
     }
-    if (paths.n > 0 && stages_shared_files(s) &&
-        run_update_index(s, "--force-remove", &paths) != STRATA_OK)
+    if (run_update_index(s, "--force-remove", &paths) != STRATA_OK)
         st_lib_notice(s,
                       "run `git add` for the deleted files, or `git pull` may bring them back: %s",
                       s->error.message);
+}
+
+static void stage_additions(strata *s, struct st_str candidates)
+{
+    struct st_map paths = {0};
+    while (candidates.n > 0) {
+        struct st_str path = st_take_until(&candidates, '\0');
+        const struct st_file_entry *e =
+            st_take_text(&path, TO_ADD) ? st_files_entry(s, path.p) : NULL;
+        bool is_shared = e != NULL && !e->is_dropped && e->problem != ST_PROBLEM_SECRET;
+        if (is_shared && (e->content != 0 || e->kind == ST_ENTRY_VIEW))
+            *st_map_at(&paths, 0, st_str_of(e->path)) = 1;
+    }
+
+    bool is_wanted = paths.count > 0 && st_git_stages_new_files(s);
+    if (is_wanted && stage(s, &paths) != STRATA_OK)
+        st_lib_notice(s, "run `git add` for the new shared files, or they may block `git pull`: %s",
+                      s->error.message);
+    (void)st_map_release(&paths);
 }
 
 void st_git_stage_anew(strata *s)
@@ -241,7 +267,7 @@ void st_git_unstage_excepted(strata *s, const char *exception)
 }
 
 /* The index has a text from before the hold, but `git commit -a` would replace that by the present one. */
-static void follow_holds(strata *s, struct st_map *to_stage)
+static void follow_holds(strata *s, struct st_buf *to_stage)
 {
     struct st_map held = {0};
     struct st_file_list *r = &s->files->registry;
@@ -254,11 +280,38 @@ static void follow_holds(strata *s, struct st_map *to_stage)
         if (!is_queue && !is_of_rule(e))
             continue;
         if (e->problem == ST_PROBLEM_NONE)
-            *st_map_at(to_stage, 0, st_str_of(e->path)) = 1;
+            add_change(to_stage, TO_ADD, e);
         else if (e->problem == ST_PROBLEM_SECRET && !e->is_new)
             *st_map_at(&held, 0, st_str_of(e->path)) = 1;
     }
     unstage(s, &held);
+}
+
+static struct st_pathname postponed_paths(const strata *s)
+{
+    return st_path_in(s->files->home, "git-unstaged");
+}
+
+bool st_git_staging_is_due(const strata *s)
+{
+    return st_files_has_tracked(s->files) && st_exists(postponed_paths(s).text);
+}
+
+/* Appends the files that this update has added or removed. */
+static void take_changed_paths(strata *s, struct st_buf *out)
+{
+    /* A merge that has seen a local change fails if it then finds nothing to stash. */
+    bool stages_deletions = s->files->caller != ST_CALLED_BY_MERGE;
+    struct st_file_list *r = &s->files->registry;
+    for (struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        bool was_on_disk = e->file.base[0] != '\0' || s->files->caller == ST_CALLED_AFTER_PULL;
+        bool has_gone = e->is_dropped && e->scope == ST_SCOPE_DIRECTORY && was_on_disk;
+        if (has_gone && stages_deletions)
+            add_change(out, TO_REMOVE, e);
+        if (e->is_new && is_of_rule(e))
+            add_change(out, TO_ADD, e);
+        e->is_new = e->file.may_be_unstaged = e->file.cuts_unshown = false;
+    }
 }
 
 void st_git_stage_new_files(strata *s)
@@ -266,26 +319,31 @@ void st_git_stage_new_files(strata *s)
     if (st_log_is_ephemeral(&s->log))
         stage_again(s);
 
-    struct st_file_list *r = &s->files->registry;
-    struct st_map paths = {0};
+    /* Of the hooks of a running pull, only that of its fetch comes before Git has read the index. */
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    struct st_fault ignored;
+    bool may_catch_up = s->files->caller == ST_CALLED_BY_FETCH || !st_git_is_pulling(s);
+    bool is_due = st_git_staging_is_due(s);
+    if (is_due)
+        (void)st_file_get(postponed_paths(s).text, ST_GIT_OUTPUT_MAX, &paths, NULL, &ignored);
+    size_t postponed_size = paths.n;
     follow_holds(s, &paths);
-    for (size_t i = 0; i < r->count; i++) {
-        struct st_file_entry *e = &r->list[i];
-        bool may_leave = e->content != 0 && !e->is_dropped && e->problem != ST_PROBLEM_SECRET;
-        if (e->is_new && is_of_rule(e) && may_leave)
-            *st_map_at(&paths, 0, st_str_of(e->path)) = 1;
-        e->is_new = e->file.may_be_unstaged = e->file.cuts_unshown = false;
+    take_changed_paths(s, &paths);
+    if (paths.failed || (paths.n == 0 && !is_due) || !stages_shared_files(s))
+        return;
+
+    if (st_users_git_is_running(s)) {
+        if (paths.n > postponed_size)
+            (void)st_file_put(s->log.env, postponed_paths(s).text, st_buf_str(&paths), false,
+                              &ignored);
+        return;
     }
 
-    bool is_wanted = paths.count > 0 && st_git_stages_new_files(s);
-    if (is_wanted && stage(s, &paths) != STRATA_OK)
-        st_lib_notice(s, "run `git add` for the new shared files, or they may block `git pull`: %s",
-                      s->error.message);
-    (void)st_map_release(&paths);
-
-    /* A merge that has seen a local change fails if it then finds nothing to stash. */
-    if (s->files->caller != ST_CALLED_BY_MERGE)
-        stage_deletions(s);
+    struct st_str due = st_text_from(st_buf_str(&paths), may_catch_up ? 0 : postponed_size);
+    stage_additions(s, due);
+    stage_deletions(s, due);
+    if (is_due && may_catch_up)
+        (void)st_file_remove(postponed_paths(s).text);
 }
 
 /* If this fails, Git's error names the remedy. */

@@ -9,6 +9,8 @@ bool st_git_stages_new_files(strata *s);
 /* If records travel with commits, adds the files with `is_new` to Git's index, and removes the
  * deleted ones, and those that have gone on hold for a secret. Clears that flag, and `cuts_unshown`. */
 void st_git_stage_new_files(strata *s);
+/* Whether it has had to leave that for later, because the user's Git was at work. */
+bool st_git_staging_is_due(const strata *s);
 /* Takes the uncommitted files out of the index whose entries this exception has just dropped. */
 void st_git_unstage_excepted(strata *s, const char *exception);
 

@@ -9,8 +9,10 @@
 #include "api/files/disk/displaced.h"
 #include "api/files/git/activity.h"
 #include "api/files/git/directory_questions.h"
+#include "api/files/git/staging.h"
 #include "api/files/git/texts.h"
 #include "api/files/git/unfinished_pull.h"
+#include "api/files/git/users_git.h"
 #include "api/files/list/linked_worktree.h"
 #include "api/files/rules/claude_imports.h"
 #include "api/files/rules/erased_paths.h"
@@ -26,6 +28,7 @@
 #include "api/files/saves/observe.h"
 #include "api/files/update/inherited_files.h"
 #include "api/files/update/late_writes.h"
+#include "api/files/update/left_to_git.h"
 #include "api/files/update/locking.h"
 #include "api/files/update/memory_folders.h"
 #include "api/files/views/adopted_pull.h"
@@ -223,32 +226,6 @@ static void add_vanished(strata *s, unsigned *whys)
         whys[i] |= r->list[i].file.has_vanished ? ST_VIEW_DIRTY : 0;
 }
 
-/* A stash takes a file that HEAD lacks from the index, even if it is missing. So the pop brings it back. */
-static bool is_lost_in_stash(struct st_git_activity *a, const struct st_file_entry *e)
-{
-    return a != NULL && e->kind == ST_ENTRY_FILE && e->file.has_vanished &&
-           st_git_staged(a, e->path).blob.n > 0 && !st_git_commit_has(a, "HEAD", e->path);
-}
-
-/* A rebase stops if a file or the index changes. So its first hook takes only the saves that no commit shows, and
- * that need no merge. */
-static bool is_left_to_git(strata *s, const struct work *w, struct st_file_entry *e)
-{
-    if (s->files->caller == ST_CALLED_BEFORE_STASH)
-        return !is_lost_in_stash(w->git, e);
-    if (st_git_will_unstash(s, e))
-        return true;
-    if (s->files->caller != ST_CALLED_BEFORE_REBASE)
-        return false;
-
-    bool is_plain_file = e->kind == ST_ENTRY_FILE && e->problem == ST_PROBLEM_NONE;
-    if (!is_plain_file || w->git == NULL || st_git_changes_of(w->git, e->path) != NULL)
-        return true;
-
-    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
-    return st_tracked_look(&t) != STRATA_OK || !st_tracked_is_current(&t);
-}
-
 /* `whys` is all zero. Both arrays have room for each entry. */
 static int update_listed(strata *s, struct work *w, size_t first, unsigned *whys,
                          struct st_document_job *jobs)
@@ -265,7 +242,7 @@ static int update_listed(strata *s, struct work *w, size_t first, unsigned *whys
     struct st_documents_update files = {jobs, .report = report_file, .arg = w};
     for (size_t i = first; i < r->count; i++) {
         struct st_file_entry *e = &r->list[i];
-        if (whys[i] != 0 && is_left_to_git(s, w, e))
+        if (whys[i] != 0 && st_entry_is_left_to_git(s, w->git, e, whys[i]))
             w->awaits_git = w->later = true;
         else if (whys[i] != 0 && e->kind == ST_ENTRY_VIEW)
             update_view(s, w, e, whys[i]);
@@ -403,6 +380,7 @@ static int update_once(strata *s, unsigned flags, bool *again)
         return code;
     bool dirty = scans(flags) && (st_git_head_mark(s) != r->git_mark || st_git_has_acted(s));
     dirty = dirty || rules_have_changed(s, flags) || st_memory_folders_are_due(s);
+    dirty = dirty || (scans(flags) && st_git_staging_is_due(s));
     uint64_t boot_us = s->log.env->boot_time_us(s->log.env->ctx);
     for (size_t i = 0; !dirty && i < r->count; i++)
         dirty = entry_dirty(s, flags, boot_us, &r->list[i]) ||
@@ -449,6 +427,8 @@ int strata_files_update(strata *s, unsigned flags, strata_files_result *result)
         flags &= ~(unsigned)(STRATA_FILES_ALL | STRATA_FILES_RENDER);
         flags |= STRATA_FILES_NO_SCAN;
     }
+    if (s->files->has_met_git)
+        st_users_git_tell(s);
     if (st_files_has_tracked(s->files))
         st_erased_paths_tell(s);
     if (result != NULL)

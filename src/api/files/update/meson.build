@@ -4,6 +4,7 @@ library_sources += files(
   'git_progress.c',
   'inherited_files.c',
   'late_writes.c',
+  'left_to_git.c',
   'locking.c',
   'memory_combining.c',
   'memory_folders.c',

@@ -8,6 +8,7 @@
 #include "api/files/views/adopted_layout.h"
 #include "api/files/views/taken_commits.h"
 #include "api/internal/front_sharing.h"
+#include "base/git/git_running.h"
 #include "engine/markdown/view_renderings.h"
 
 /* Where an edit of the base's version comes from. */
@@ -88,6 +89,6 @@ int st_shared_queue_kept_side(strata *s, const char *path, const struct st_str t
     if (is_from_before && markers[0][0] == '\0')
         return 0;
 
-    *omits_branch = origin.is_unmerged;
+    *omits_branch = origin.is_unmerged && !st_git_is_making_merge_commit();
     return local;
 }

@@ -33,6 +33,7 @@
 const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
     [GIT_PRE_PUSH] = {
         .name = "pre-push",
+        .serves_lfs = true,
         .purpose = "sends the records before the commits",
         .sign = "--before-push",
         .script = CALL("sync \"$1\" --before-push"),
@@ -88,6 +89,7 @@ const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
     /* For `git restore`, the next hook is told that no file was written, or does not run at all. */
     [GIT_POST_CHECKOUT] = {
         .name = "post-checkout",
+        .serves_lfs = true,
         .purpose = "notes that Git has restored files",
         .sign = ST_GIT_RESTORE_MARK,
         .script =
@@ -120,6 +122,7 @@ const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
     /* A commit may lag behind the records. Without these two, the next reader would get its text. */
     [GIT_POST_MERGE] = {
         .name = "post-merge",
+        .serves_lfs = true,
         .purpose = "writes the shared texts after a pull",
         .sign = AFTER_PULL,
         .script = "[ \"$1\" != 0 ] || " CALL("hook " AFTER_PULL),

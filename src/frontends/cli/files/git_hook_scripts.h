@@ -21,6 +21,7 @@ struct git_hook {
     const char *sign;    /* a text that the script has in every release */
     const char *script;  /* "$strata" is the program; for strata_parent, see other_process.h */
     const char *guard;   /* stands before it where commit_guard.h applies; may be NULL */
+    bool serves_lfs;     /* Git LFS has a hook of this name too */
     bool reads_input;    /* so it cannot share a file with the user's hook */
 };
 extern const struct git_hook git_hooks[GIT_HOOK_COUNT];

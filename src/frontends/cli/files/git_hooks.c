@@ -19,6 +19,8 @@
 #define PLACES_FILE  "strata-hooks"
 #define PROGRAM_FILE "strata-hooks-program"
 
+#define SETTINGS_PERIOD_MS (60 * 1000)
+
 static const char end_mark[] = "# strata: end\n";
 static const char shell_line[] = "#!/bin/sh\n";
 
@@ -139,11 +141,25 @@ static bool file_split(struct cli *c, const struct git_hook *hook, const char *p
     return true;
 }
 
+/* Git LFS adds no hook where a file exists. So a file that Strata has created does that work too. */
+static const char *script_in_file(struct cli *c, const struct git_hook *hook, bool is_new_file)
+{
+    if (!is_new_file || !hook->serves_lfs)
+        return script_of(c, hook);
+    return cli_format(
+        c,
+        "%s\n"
+        "if [ -d \"${0%%/*}/../lfs/objects\" ] && command -v git-lfs >/dev/null; then\n"
+        "    git lfs %s \"$@\" || exit\n"
+        "fi",
+        script_of(c, hook), hook->name);
+}
+
 static bool file_write(struct cli *c, const struct git_hook *hook, const char *path,
                        struct hook_file file)
 {
     const char *text = cli_format(c, "%s%s%s\n%s%s", file.before, begin_mark(c, hook, file.is_new),
-                                  script_of(c, hook), end_mark, file.after);
+                                  script_in_file(c, hook, file.is_new), end_mark, file.after);
     return user_file_replace(path, text) && (!file.is_new || st_file_set_mode(path, 0755));
 }
 
@@ -184,7 +200,7 @@ static void file_renew(const struct hook_setup *setup, const struct git_hook *ho
     const char *path = path_of(setup, hook);
     struct hook_file file;
     if (setup->is_own_dir && file_split(c, hook, path, &file) &&
-        strcmp(file.script, cli_format(c, "%s\n", script_of(c, hook))) != 0)
+        strcmp(file.script, cli_format(c, "%s\n", script_in_file(c, hook, file.is_new))) != 0)
         (void)file_write(c, hook, path, file); /* the old lines still work */
 }
 
@@ -287,25 +303,30 @@ static uint64_t size_of_git(void)
     return size;
 }
 
-/* A service calls this in each round, so it keeps no memory. */
-static struct st_pathname stamp_line(strata *s)
+/* Only Git knows all files that may set core.hooksPath. A service asks it once a minute. */
+static uint64_t hooks_path_checksum(struct cli *c)
 {
-    struct st_pathname hooks = st_git_common_file(s, "hooks");
-    uint64_t sum = changed_ns(st_git_common_file(s, "config")) + size_of_git();
+    static uint64_t checksum, asked_ms;
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
+    if (asked_ms != 0 && now_ms - asked_ms < SETTINGS_PERIOD_MS)
+        return checksum;
+
+    ST_AUTO(st_buf_release) struct st_buf path = st_buf_new();
+    (void)st_git_read(cli_git(c), &path, "rev-parse", "--path-format=absolute", "--git-path",
+                      "hooks");
+    asked_ms = now_ms;
+    checksum = st_checksum(path.p, path.n);
+    return checksum;
+}
+
+/* A service calls this in each round, so it keeps no memory. */
+static struct st_pathname stamp_line(struct cli *c)
+{
+    struct st_pathname hooks = st_git_common_file(c->s, "hooks");
+    uint64_t sum =
+        changed_ns(st_git_common_file(c->s, "config")) + size_of_git() + hooks_path_checksum(c);
     for (int id = 0; id < GIT_HOOK_COUNT; id++)
         sum += changed_ns(st_path_in(hooks.text, "%s", git_hooks[id].name));
-
-    static const struct {
-        const char *variable, *file;
-    } global_configs[] = {{"HOME", "/.gitconfig"},
-                          {"HOME", "/.config/git/config"},
-                          {"XDG_CONFIG_HOME", "/git/config"},
-                          {"GIT_CONFIG_GLOBAL", ""}};
-    for (size_t i = 0; i < sizeof global_configs / sizeof *global_configs; i++) {
-        const char *start = getenv(global_configs[i].variable);
-        if (start != NULL)
-            sum += changed_ns(st_path_in("", "%s%s", start, global_configs[i].file));
-    }
 
     struct st_pathname line;
     (void)snprintf(line.text, sizeof line.text, "stamp %016" PRIx64, sum);
@@ -347,7 +368,11 @@ static const char *install(struct hook_setup *setup, const struct git_hook *hook
         return NULL;
     }
 
-    bool has_left_file = setup->is_own_dir && had_hook(setup, "file", hook);
+    /* Git LFS tells its users to overwrite the file. They do not mean to remove our lines. */
+    bool is_of_lfs =
+        hook->serves_lfs &&
+        file_mentions(path_of(setup, hook), cli_format(setup->c, "git lfs %s", hook->name));
+    bool has_left_file = setup->is_own_dir && had_hook(setup, "file", hook) && !is_of_lfs;
     bool has_left_config = git_has_config_hooks(setup) && had_hook(setup, "config", hook);
     if (has_left_file || has_left_config)
         return "Strata's hook was removed or replaced";
@@ -397,7 +422,7 @@ void git_hooks_install(struct cli *c, enum git_hooks_mode mode)
     if (is_news && missing[0] != '\0' && st_git_carries_shared_files(c->s))
         cli_warn(c, "Git does not run all of Strata's hooks here, so a pull can undo an edit; see: "
                     "strata pending");
-    (void)store(c, PLACES_FILE, cli_format(c, "%s\n%s", stamp_line(c->s).text, setup.places));
+    (void)store(c, PLACES_FILE, cli_format(c, "%s\n%s", stamp_line(c).text, setup.places));
 }
 
 void git_hooks_add_guard(struct cli *c)
@@ -418,7 +443,7 @@ void git_hooks_follow(struct cli *c)
     (void)st_file_head(st_git_common_file(c->s, PROGRAM_FILE).text, program, sizeof program);
     if (!st_is_executable(program))
         git_hooks_install(c, GIT_HOOKS_RENEW);
-    else if (!st_file_has_line(places.text, stamp_line(c->s).text))
+    else if (!st_file_has_line(places.text, stamp_line(c).text))
         git_hooks_install(c, GIT_HOOKS_FOLLOW);
 }
 

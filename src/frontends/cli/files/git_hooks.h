@@ -23,7 +23,7 @@ void git_hooks_install(struct cli *c, enum git_hooks_mode mode);
 /* Renews the hooks of a shared folder once, if they are from before commit_guard.h. */
 void git_hooks_add_guard(struct cli *c);
 /* After an installation, notices a later change, such as a new core.hooksPath or a moved program.
- * Without one, it starts no process. */
+ * Without one, it starts at most one process in a minute. */
 void git_hooks_follow(struct cli *c);
 /* False with errno. Sets *removed only to true. */
 bool git_hooks_remove(struct cli *c, bool *removed);

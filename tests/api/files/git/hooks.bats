@@ -153,3 +153,31 @@ answer() { # answer FOLDER NAME: of the first item
     strata -C b sync --no-unit
     has "$(git -C b fetch -v 2>&1)" refs/strata-remote
 }
+
+@test "what Jujutsu takes away is held, and what its user removes is removed" {
+    [ -n "${STRATA_JJ:-}" ] || skip "set STRATA_JJ to the program jj"
+    export JJ_USER=ann JJ_EMAIL=ann@example.invalid
+    share_notes
+    "$STRATA_JJ" git init --colocate a
+    echo '- rent' >>b/notes.md
+    put b/new.md '- milk'
+    exchange
+
+    "$STRATA_JJ" -R a restore
+    "$STRATA_JJ" -R a describe -m notes
+    exchange
+    grep -q rent b/notes.md
+    reads b/new.md '- milk'
+    asks_about a notes.md
+    asks_about a new.md
+
+    strata -C a track notes.md new.md
+    "$STRATA_JJ" -R a status
+    sed -i /rent/d a/notes.md
+    rm a/new.md
+    "$STRATA_JJ" -R a status
+    exchange
+    notes_have_gained
+    [ ! -e b/new.md ]
+    nobody_asks
+}

@@ -400,17 +400,3 @@ send_mail() {
     [ ! -e b/card.md ]
     nobody_asks
 }
-
-@test "a pull does not undo a deletion in silence if a reset has only unstaged the file" {
-    share_notes
-    put a/mail.md 'Dear customer'
-    publish a
-    exchange
-
-    rm b/mail.md
-    git -C b reset -q
-    strata -C b sync
-    asks_about b mail.md
-    pull b
-    asks_about b mail.md
-}

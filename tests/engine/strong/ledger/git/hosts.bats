@@ -192,6 +192,21 @@ has_no_token() { # has_no_token TEXT
     done
 }
 
+@test "an expired token is erased, so that the next helper can make a new one" {
+    with_ledger
+    serve_hub
+    git config "url.http://$HUB.insteadOf" "$TOP/hub"
+    git config credential.helper "store --file '$TOP/stored'"
+    git config --add credential.helper "!f() { echo username=ann; echo password=\$(cat '$TOP/password'); }; f"
+    echo first-token >"$TOP/password"
+    try 0 sync origin --ledger --yes
+    grep -q first-token "$TOP/stored"
+
+    echo second-token >"$TOP/password"
+    strata sync || try 0 sync
+    grep -q second-token "$TOP/stored"
+}
+
 @test "a helper of the calling Git gives a login, and may store it" {
     with_ledger
     serve_hub
