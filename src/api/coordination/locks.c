@@ -147,8 +147,11 @@ bool st_grant_await_files(strata *s, uint64_t until_ms)
     const struct st_env *env = s->log.env;
     uint64_t now_ms = env->boot_ns(env->ctx) / ST_NS_PER_MS;
     s->has_outdated_file = false;
-    if (now_ms >= until_ms)
+    until_ms = MAX(until_ms, s->git_deadline_ms);
+    if (now_ms >= until_ms) {
+        s->git_deadline_ms = 0;
         return false;
+    }
 
     uint64_t pause_ms = st_lib_is_slow(s) ? FILES_PAUSE_REMOTE_MS : FILES_PAUSE_MS;
     env->sleep_ns(env->ctx, MIN(pause_ms, until_ms - now_ms) * ST_NS_PER_MS);

@@ -14,6 +14,7 @@
  */
 #include "api/coordination/releases.h"
 #include "api/coordination/unstarted.h"
+#include "api/files/git/users_git.h"
 #include "api/files/list/grant_marks.h"
 #include "api/files/list/worktree.h"
 #include "api/grants/after_grant.h"
@@ -32,6 +33,8 @@
 
 #include <stdio.h>
 #include <sys/param.h>
+
+#define GIT_WAIT_MS (UINT64_C(60) * 1000)
 
 /* --- commands --------------------------------------------------------------------------------- */
 
@@ -199,12 +202,23 @@ static uint64_t lease_ms_of(const struct st_command *grant)
     return grant->deadline.term_ns / ST_NS_PER_MS;
 }
 
+/* Git usually ends soon, and Strata then writes the file. So even a caller that has not asked to wait does that. */
+static void note_refusal(struct st_grant_step *step, bool is_refused)
+{
+    strata *s = step->caller;
+    s->has_outdated_file = is_refused;
+    if (!is_refused || !st_users_git_has_interfered(step->s))
+        s->git_deadline_ms = 0;
+    else if (s->git_deadline_ms == 0)
+        s->git_deadline_ms = s->log.env->boot_ns(s->log.env->ctx) / ST_NS_PER_MS + GIT_WAIT_MS;
+}
+
 static int bring_and_check(struct st_grant_step *step, const struct st_command *grant)
 {
     st_grant_bring_files(step, lease_ms_of(grant));
     st_input_follow(step);
     int code = st_grant_check_files(step);
-    step->caller->has_outdated_file = code != STRATA_OK;
+    note_refusal(step, code != STRATA_OK);
     return code;
 }
 

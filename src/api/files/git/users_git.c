@@ -34,6 +34,11 @@ bool st_users_git_has_just_begun(strata *s)
     return git.command != NULL && git.age_ms < JUST_BEGUN_MS;
 }
 
+bool st_users_git_has_interfered(strata *s)
+{
+    return s->files->told_git_process != 0 || st_users_git_is_running(s);
+}
+
 void st_users_git_tell(strata *s)
 {
     struct st_files *f = s->files;

@@ -12,6 +12,8 @@
 bool st_users_git_is_running(strata *s);
 /* Most commands end within moments, so an update waits for those. */
 bool st_users_git_has_just_begun(strata *s);
+/* Whether one is running, or has made an update of this handle leave files out. */
+bool st_users_git_has_interfered(strata *s);
 /* Says which command the files wait for, once for each command. */
 void st_users_git_tell(strata *s);
 

@@ -55,6 +55,21 @@ end_commit() {
     same "$(git -C a status --short)" $'A  new.md\nD  old.md'
 }
 
+@test "a lock waits for a commit only if its file has yet to be written" {
+    put a/number.txt 100
+    share_notes
+    begin_commit
+    strata -C b lock number.txt -- sh -c "echo 101 >'$PWD/b/number.txt'"
+    try 0 -C a lock other -- true
+
+    strata -C a lock number.txt -- cat "$PWD/a/number.txt" >seen 3>&- &
+    local holder=$!
+    eventually compgen -G 'a/.git/strata/views/refused/*'
+    end_commit
+    wait "$holder"
+    reads seen 101
+}
+
 @test "a Git command in another folder, or one that only reads, stops nothing" {
     share_notes
     mkfifo requests
