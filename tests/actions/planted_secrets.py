@@ -10,7 +10,6 @@ Each command that writes must have refused a token, or be in COMMANDS or NO_TEXT
 
 import base64
 import contextlib
-import json
 import os
 import pty
 import random

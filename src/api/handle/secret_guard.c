@@ -103,6 +103,16 @@ struct st_str st_screened_bytes(const struct st_screened_text *t, struct st_buf 
     return scratch->failed ? *t->text : st_buf_str(scratch);
 }
 
+/* Scripts name a key or a lock after the ID of an order or a document, which looks random too. */
+bool st_screened_secret_next(const struct st_screened_text *t, struct st_str *rest,
+                             struct st_found_secret *out)
+{
+    while (st_secret_next(rest, out))
+        if (t->role != ST_TEXT_NAME || strcmp(out->kind, ST_SECRET_BY_SHAPE) != 0)
+            return true;
+    return false;
+}
+
 /* --- known secrets ---------------------------------------------------------------------------- */
 
 static enum st_code stop_at_secret(void *arg, struct st_str key, struct st_str value)
@@ -173,7 +183,7 @@ static int screen_text(strata *s, const struct st_screened_text *t, struct st_le
     ST_AUTO(st_buf_release) struct st_buf scratch = st_buf_new();
     struct st_str bytes = st_screened_bytes(t, &scratch), rest = bytes;
     struct st_found_secret secret;
-    if (!st_secret_next(&rest, &secret) || !st_screen_is_on(s))
+    if (!st_screened_secret_next(t, &rest, &secret) || !st_screen_is_on(s))
         return STRATA_OK;
 
     bool is_name = t->role == ST_TEXT_NAME;
@@ -183,7 +193,7 @@ static int screen_text(strata *s, const struct st_screened_text *t, struct st_le
             (is_name && ledger_has(ledger, secret.text)) || records_have(s, secret.text);
         if (!is_known)
             return masks ? mask(s, t, bytes) : refuse(s, t, secret.kind);
-    } while (st_secret_next(&rest, &secret));
+    } while (st_screened_secret_next(t, &rest, &secret));
     return STRATA_OK;
 }
 

@@ -37,6 +37,9 @@ size_t st_op_texts(struct st_op *op, struct st_screened_text out[ST_SCREENED_TEX
 size_t st_command_texts(struct st_command *c, struct st_screened_text out[ST_SCREENED_TEXTS_MAX]);
 /* What the screen reads. It ends with the text, and may be lent by `scratch`. */
 struct st_str st_screened_bytes(const struct st_screened_text *t, struct st_buf *scratch);
+/* As st_secret_next(), for the rest of those bytes. */
+bool st_screened_secret_next(const struct st_screened_text *t, struct st_str *rest,
+                             struct st_found_secret *out);
 
 /* The setting of a new handle. */
 enum st_screening st_screening_default(void);

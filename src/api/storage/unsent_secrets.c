@@ -26,7 +26,7 @@ static void survey_text(struct secret_survey *v, const struct st_screened_text *
                         struct st_str name)
 {
     struct st_str rest = st_screened_bytes(t, &v->bytes);
-    for (struct st_found_secret secret; st_secret_next(&rest, &secret);) {
+    for (struct st_found_secret secret; st_screened_secret_next(t, &rest, &secret);) {
         struct st_str field = t->fact != NULL ? t->fact->attribute : t->field;
         st_buf_reset(&v->place);
         st_buf_printf(&v->place, "%s %.*s, %.*s", noun, (int)name.n, name.p, (int)field.n, field.p);

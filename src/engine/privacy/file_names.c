@@ -122,6 +122,11 @@ bool st_name_is_archive(const char *path)
     return has_extension(name, ARCHIVES);
 }
 
+bool st_name_is_template(const char *path)
+{
+    return st_name_is_one_of(st_name_of_path(path), ST_TEMPLATE_FILES);
+}
+
 bool st_name_is_prose(const char *path)
 {
     return st_name_has_extension(path, ST_SHARED_EXTENSIONS " " MARKUP " tsv log text");

@@ -65,4 +65,8 @@ struct st_original_name {
 void st_name_each_original(struct st_str name,
                            void (*visit)(void *arg, struct st_original_name original), void *arg);
 
+#define ST_TEMPLATE_FILES "*.example *.sample *.template .env*example .env*sample .env*template"
+/* Whether it only shows the form of a private file, as .env.example does. */
+bool st_name_is_template(const char *path);
+
 #endif

@@ -50,14 +50,10 @@ struct privacy_rule {
 
 /* A guess does not stop a name that has been shared. A rule does, once that file is deleted. */
 #define EVER_SHARED (ST_IS_SHARED_ALREADY | ST_WAS_SHARED)
-#define COPY_REASON "named like a copy of a local file"
 
 #define CREDENTIAL_WORDS                                                                           \
     "token tokens secret password passwords passwd passphrase credential creds key keys apikey "   \
     "apikeys privatekey accesskey secretkey auth oauth jwt cookies kubeconfig"
-#define CREDENTIAL_FILES                                                                           \
-    "*.pem *.key *.p12 *.pfx *.env id_rsa* id_ecdsa* id_ed25519* credentials.* secrets.* "         \
-    "passwords.* api-keys.* api_keys.*"
 #define KEY_STORES                                                                                 \
     "*.jks *.keystore *.kdbx *.ppk *.p8 *.gpg *.ovpn *.keytab *.tfstate *.tfvars *.token "         \
     "*.secret "                                                                                    \
@@ -98,10 +94,10 @@ static const struct privacy_rule rules[] = {
     {GUESSED(ST_SKIP_CREDENTIALS), RULES, ST_NAME_DATA | ST_NAME_UNKNOWN, .but_fact = EVER_SHARED,
      .words = CREDENTIAL_WORDS " *token *tokens *secret *secrets *password *passwords *credential "
               "*credentials *apikey *apikeys"},
-    {PRIVATE(ST_SKIP_CREDENTIALS), RULES, .names = CREDENTIAL_FILES},
+    {PRIVATE(ST_SKIP_CREDENTIALS), RULES, .names = ST_CREDENTIAL_FILES},
     {PRIVATE(ST_SKIP_CREDENTIALS), RULES, ST_NAME_DATA | NO_CODE, .stems = CREDENTIAL_STEMS},
     {PRIVATE(ST_SKIP_CREDENTIALS), DIRECTORIES, NO_CODE,
-     .starts = CREDENTIAL_FILES " " KEY_STORES " " CREDENTIAL_STEMS},
+     .starts = ST_CREDENTIAL_FILES " " KEY_STORES " " CREDENTIAL_STEMS},
     /* A program that refreshes a token is no token. So with `--all`, fewer names count for programs. */
     {PRIVATE(ST_SKIP_CREDENTIALS), NOTES_ONLY, ST_NAME_PROGRAM, .stems = CREDENTIAL_STEMS},
     {PRIVATE(ST_SKIP_CREDENTIALS), DIRECTORIES, ST_NAME_PROGRAM, .names = KEY_STORES},
@@ -373,7 +369,7 @@ static void judge_original(void *arg, struct st_original_name name)
         return;
 
     if (verdict.is_private) {
-        verdict.reason = COPY_REASON;
+        verdict.reason = ST_SKIP_COPY;
         verdict.is_guess |= name.mark != ST_CERTAIN_MARK;
     }
     bool is_note_or_data = (copy->kind & (ST_NAME_NOTE | ST_NAME_DATA)) != 0;
@@ -462,8 +458,12 @@ bool st_path_is_named_like_credentials(const char *path)
             visible[size++] = *at;
     }
     visible[size] = '\0';
-    if (st_name_is_one_of(st_name_of_path(path), "*.example *.sample *.template"))
+
+    struct st_str name = st_name_of_path(path);
+    if (st_name_is_template(path) || st_name_is_one_of(name, MANIFESTS))
         return false;
+    if (st_name_is_one_of(name, ST_ENVIRONMENT_FILES))
+        return true;
 
     /* An earlier rule may keep the file local for another reason, so each rule for credentials is tried. */
     struct st_file_question question = {WHOLE, .path = visible};
@@ -485,7 +485,7 @@ bool st_reason_is_ignore_rule(const char *reason)
 bool st_reason_may_surprise(const char *reason)
 {
     static const char *const reasons[] = {ST_SKIP_CREDENTIALS, ST_SKIP_ADOPTED, ST_SKIP_FORMER_RULE,
-                                          ST_SKIP_ENCRYPTED, COPY_REASON};
+                                          ST_SKIP_ENCRYPTED, ST_SKIP_COPY};
     for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++)
         if (st_str_equal(st_str_of(reason), st_str_of(reasons[i])))
             return true;

@@ -24,6 +24,7 @@
 #define ST_SKIP_FORMER_RULE   "ignored by a line that .gitignore has lost"
 #define ST_SKIP_ENCRYPTED     "encrypted in Git, but Strata would send plain text"
 #define ST_SKIP_EXCLUDED      "excluded by you"
+#define ST_SKIP_COPY          "named like a copy of a local file"
 #define ST_SKIP_ERASED        "erased by an operator"
 #define ST_SKIP_DEPENDENCY    "dependency folder"
 #define ST_SKIP_TEMPORARY     "temporary file"
@@ -32,6 +33,12 @@
 #define ST_SKIP_DREAMS        "dreams" ST_OF_THIS_MACHINE
 #define ST_OF_THIS_MACHINE    " of this machine" /* ends each reason in a client's folder */
 #define ST_MEMORY_COPIES      "strata-memory/"
+
+/* Patterns for names, with spaces between them. */
+#define ST_CREDENTIAL_FILES                                                                        \
+    "*.pem *.key *.p12 *.pfx *.env id_rsa* id_ecdsa* id_ed25519* credentials.* secrets.* "         \
+    "passwords.* api-keys.* api_keys.*"
+#define ST_ENVIRONMENT_FILES ".env.* .env-* .env_* .dev.vars"
 
 /* Why the bytes of a tracked file are not recorded. The list of files stores these numbers. */
 enum st_file_refusal {

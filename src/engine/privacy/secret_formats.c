@@ -211,7 +211,7 @@ static struct st_found_secret secret_in_value(struct st_str before, struct st_st
     if (kind != NULL && st_value_is_random(value))
         return (struct st_found_secret){kind, value};
     if (st_value_is_secret(before, value))
-        return (struct st_found_secret){"a key, token or password", value};
+        return (struct st_found_secret){ST_SECRET_BY_SHAPE, value};
     return none;
 }
 

@@ -4,6 +4,9 @@
 
 #include "base/pure/buffer.h"
 
+/* The kind of a value that only looks random. */
+#define ST_SECRET_BY_SHAPE "a key, token or password"
+
 struct st_found_secret {
     const char *kind;   /* such as "a GitHub token"; static */
     struct st_str text; /* the value, without the word that names it; points into the bytes */

@@ -1,6 +1,9 @@
 /* test_git_running.c - which command lines work on a worktree's files. In the rows, a space ends an argument. */
 #include "base/git/git_running.h"
 
+#include "base/util/alloc.h"
+#include "base/util/text_scan.h"
+
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdint.h>

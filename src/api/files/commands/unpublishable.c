@@ -1,6 +1,8 @@
 /* unpublishable.c - finds the files that commits would publish, although Strata keeps them local. See front_git.h. */
 #include "api/files/list/linked_worktree.h"
 #include "api/files/recording/new_secrets.h"
+#include "api/files/rules/candidates.h"
+#include "api/files/rules/copy_holds.h"
 #include "api/files/rules/exceptions.h"
 #include "api/files/versions/known_lines.h"
 #include "api/internal/front_git.h"
@@ -12,8 +14,10 @@
 struct commit_search {
     strata *s;
     struct st_git git;
-    struct st_file_list list; /* of the main worktree, which has the exceptions of all */
-    struct st_buf allowed;    /* paths, each with a NUL */
+    struct st_file_list list;        /* of the main worktree, which has the exceptions of all */
+    struct st_buf allowed;           /* paths, each with a NUL */
+    struct st_path_candidates added; /* the commits' files that the list lacks */
+    struct st_map added_numbers;     /* by path; from 1 */
     char reason[128];
     bool has_failed; /* to read an object */
 };
@@ -68,6 +72,45 @@ static const char *secret_reason(struct commit_search *c, struct st_str id,
     return c->reason;
 }
 
+#define HELD_REASON "is on hold, because it may have the text of a private file"
+
+/* A backup script may copy a private file and commit it at once, before any update has judged that name. */
+static const char *unlisted_reason(struct commit_search *c, const char *path, struct st_str id)
+{
+    size_t number = st_map_get(&c->added_numbers, 0, st_str_of(path));
+    if (number == 0)
+        return NULL;
+
+    const struct st_path_candidate *file = &c->added.list[number - 1];
+    if (st_str_equal(st_str_of(file->skipped), ST_STR(ST_SKIP_ADOPTED)))
+        return "is ignored on another replica, and so is excepted here";
+    if (st_str_equal(st_str_of(file->skipped), ST_STR(ST_SKIP_COPY)))
+        return "is " ST_SKIP_COPY;
+    if (file->scope == ST_SCOPE_NONE)
+        return NULL;
+
+    struct st_file_entry e = {ST_ENTRY_FILE, file->scope, file->path, file->is_whole, .reason = ""};
+    enum st_file_refusal refusal = ST_REFUSAL_NONE;
+    (void)st_copy_screen(c->s, &e, text_of(c, id), ST_STR(""), &refusal);
+    return refusal != ST_REFUSAL_NONE ? HELD_REASON : NULL;
+}
+
+static int judge_unlisted(struct commit_search *c, struct st_str changes)
+{
+    while (changes.n > 0) {
+        struct st_str change = st_take_until(&changes, '\0');
+        struct st_str path = change.p[0] == ':' ? st_take_until(&changes, '\0') : ST_STR("");
+        bool is_added = path.n > 0 && change.p[change.n - 1] == 'A';
+        if (!is_added || st_files_entry(c->s, path.p) != NULL)
+            continue;
+
+        st_path_candidates_add(&c->added, (struct st_path_candidate){.path = path.p});
+        *st_map_at(&c->added_numbers, 0, path) = c->added.count;
+    }
+    return c->added_numbers.failed ? st_lib_no_memory(c->s)
+                                   : st_path_candidates_judge(c->s, &c->added);
+}
+
 /* `change` is ":MODE MODE ID ID STATUS". Each further parent adds a colon, a mode and an id. NULL: it may leave. */
 static const char *file_reason(struct commit_search *c, struct st_str change, const char *path)
 {
@@ -81,7 +124,7 @@ static const char *file_reason(struct commit_search *c, struct st_str change, co
 
     const struct st_file_entry *e = st_file_list_find(&c->list, c->s->files->root, path);
     if (e != NULL && (e->refusal == ST_REFUSAL_COPY || e->refusal == ST_REFUSAL_ARCHIVE))
-        return "is on hold, because it may have the text of a private file";
+        return HELD_REASON;
     if (!is_shared(c, e, id)) {
         bool is_tracked = e != NULL && !e->is_dropped;
         if (!is_tracked && is_excepted(c, path))
@@ -89,7 +132,9 @@ static const char *file_reason(struct commit_search *c, struct st_str change, co
         if (st_path_is_named_like_credentials(path))
             return "is named like credentials";
     }
-    return secret_reason(c, id, change);
+
+    const char *reason = secret_reason(c, id, change);
+    return reason != NULL ? reason : unlisted_reason(c, path, id);
 }
 
 /* Parents come first, because their secrets count as known afterwards. */
@@ -122,6 +167,8 @@ int st_unpublishable_each(strata *s, const char *revisions, st_unpublishable_vis
     int code = st_exceptions_apply(s, &c.list) ? STRATA_OK : st_lib_no_memory(s);
     if (code == STRATA_OK && !list_changes(&c, revisions, &changes))
         code = st_lib_fault(s, &fault);
+    if (code == STRATA_OK && st_files_is_main_worktree(s) && st_files_list(s) == STRATA_OK)
+        code = judge_unlisted(&c, st_buf_str(&changes));
     if (changes.n > 0)
         (void)st_git_ask(&c.git, &c.allowed, "config", "-z", "--get-all", ST_GIT_ALLOWED_SETTING);
 
@@ -138,5 +185,7 @@ int st_unpublishable_each(strata *s, const char *revisions, st_unpublishable_vis
     st_git_release(&c.git);
     st_file_list_release(&c.list);
     st_buf_release(&c.allowed);
+    st_path_candidates_release(&c.added);
+    (void)st_map_release(&c.added_numbers);
     return code;
 }

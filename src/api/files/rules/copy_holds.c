@@ -326,6 +326,10 @@ static bool is_copy_of(const struct screened_file *file, const struct st_fingerp
     if (p->kind == ST_PRIVATE_IGNORED && is_editor_backup(p->path, file->path))
         return false;
 
+    /* A template is local only as a dot file, and a README often quotes it. */
+    if (st_name_is_template(p->path) && st_text_starts(st_name_of_path(p->path), ".env"))
+        return false;
+
     /* Another file may take the place of a held one, so there only the inode counts. */
     struct st_file_identity identity = file->identity;
     if (p->kind > ST_PRIVATE_IGNORED || file->shared.n > 0)

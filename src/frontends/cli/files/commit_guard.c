@@ -4,6 +4,8 @@
 #include "api/internal/front_git.h"
 #include "api/internal/home_repository.h"
 #include "base/util/text_scan.h"
+#include "engine/privacy/file_names.h"
+#include "engine/privacy/file_verdict.h"
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/common/user_file.h"
 
@@ -25,6 +27,30 @@ bool commit_guard_is_due(struct cli *c, const char *mark, bool if_empty)
 bool commit_guard_decide(const char *mark, bool is_on)
 {
     return st_exists(mark) || user_file_replace(mark, is_on ? "on\n" : "off\n");
+}
+
+static void add_patterns(struct st_buf *out, const char *prefix, const char *patterns)
+{
+    for (struct st_str rest = st_str_of(patterns); rest.n > 0;) {
+        st_buf_add_text(out, prefix);
+        st_buf_add_line(out, st_take_until(&rest, ' '));
+    }
+}
+
+void commit_guard_ignore_credentials(struct cli *c)
+{
+    static const char heading[] = "# strata: credentials, because no hook can check the commits";
+    struct st_pathname exclude = st_git_common_file(c->s, "info/exclude");
+    if (st_file_has_line(exclude.text, heading))
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    st_buf_printf(&lines, "\n%s\n", heading);
+    add_patterns(&lines, "", ST_CREDENTIAL_FILES " " ST_ENVIRONMENT_FILES);
+    add_patterns(&lines, "!", ST_TEMPLATE_FILES);
+    out_need_memory(!lines.failed);
+    (void)st_directory_make_above(exclude.text, 0777);
+    (void)st_file_write(exclude.text, ST_FILE_APPEND, st_buf_str(&lines));
 }
 
 /* The lines are "OLD NEW REF" for a commit, and "LOCAL-REF NEW REF OLD" for a push; see githooks(5). */
@@ -60,7 +86,7 @@ static int refuse(struct cli *c, json_t *findings, bool is_push)
 
     const char *undo =
         is_push ? "take them out of the unpushed commits, as with `git reset @{upstream}`"
-                : "unstage each with `git reset -- FILE`";
+                : "take each out of Git with `git rm --cached FILE`";
     return cli_error(
         c, STRATA_DENIED,
         cli_format(c,

@@ -26,5 +26,7 @@ bool commit_guard_decide(const char *mark, bool is_on);
 
 /* Reads the hook's standard input, and returns its exit code. */
 int commit_guard_run(struct cli *c, bool is_push);
+/* For a guarded repository whose hooks cannot run: makes Git leave out the files with the plainest such names. */
+void commit_guard_ignore_credentials(struct cli *c);
 
 #endif

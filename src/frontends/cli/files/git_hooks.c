@@ -403,10 +403,13 @@ void git_hooks_install(struct cli *c, enum git_hooks_mode mode)
         decide_on_guard(c);
 
     const char *missing = "";
+    bool lacks_guard = false;
     for (int id = 0; id < GIT_HOOK_COUNT; id++) {
         const char *why = install(&setup, &git_hooks[id]);
         if (why != NULL)
             missing = cli_format(c, "%s%s: %s\n", missing, git_hooks[id].name, why);
+        if (why != NULL && id == GIT_REFERENCE_TRANSACTION)
+            lacks_guard = commit_guard_is_on(st_git_common_file(c->s, COMMIT_GUARD_FILE).text);
         if (why != NULL && id == GIT_PRE_PUSH && mode == GIT_HOOKS_RESTORE)
             cli_warn(c,
                      "%s was not changed: %s. To send records before commits, add to that hook: %s "
@@ -418,10 +421,15 @@ void git_hooks_install(struct cli *c, enum git_hooks_mode mode)
     if (mode != GIT_HOOKS_FOLLOW && st_program_lasting_path(program))
         (void)store(c, PROGRAM_FILE, program);
 
+    if (lacks_guard)
+        commit_guard_ignore_credentials(c);
+
     bool is_news = store(c, ST_GIT_MISSING_HOOKS, missing);
     if (is_news && missing[0] != '\0' && st_git_carries_shared_files(c->s))
-        cli_warn(c, "Git does not run all of Strata's hooks here, so a pull can undo an edit; see: "
-                    "strata pending");
+        cli_warn(c,
+                 "Git does not run all of Strata's hooks here, so a pull can undo an edit%s; see: "
+                 "strata pending",
+                 lacks_guard ? ", and a commit can publish exceptions and secrets" : "");
     (void)store(c, PLACES_FILE, cli_format(c, "%s\n%s", stamp_line(c).text, setup.places));
 }
 

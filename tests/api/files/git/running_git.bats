@@ -146,7 +146,8 @@ end_commit() {
     git -C b reset -q
     backup b
     exchange
-    [ ! -e a/outbox/1.txt ] && [ ! -e b/outbox/1.txt ]
+    [ ! -e a/outbox/1.txt ]
+    [ ! -e b/outbox/1.txt ]
     nobody_asks
 }
 

@@ -50,6 +50,55 @@ staged() {
     for text in plain-login plain-diary "$TOKEN"; do is_not_on_hub "$text"; done
 }
 
+@test "a copy of a private file is refused, also before any update has seen it" {
+    put a/private/diary.md 'The diary says that the biopsy is on Monday,' 'and a second line has more about it.'
+    put a/health.md 'The scan was bad.'
+    put a/.env DB_PASSWORD=sunshine42 SMTP_USER=ann@example.org
+    put a/.gitignore .env private/ health.md
+    create --except private --except health.md
+
+    cp a/health.md a/health.md.bak
+    cp a/.env a/saved.txt
+    cp a/.env a/.env-prod
+    tar -C a -czf a/monday.tgz .env private
+    mv a/private a/journal
+    git -C a add -A
+    is_refused "health.md.bak is named like a copy" -C a commit -m Backup
+    for file in saved.txt monday.tgz journal/diary.md; do has "$output" " $file is on hold"; done
+    has "$output" " .env-prod is named like credentials"
+}
+
+@test "what another machine ignores is refused too" {
+    put a/.gitignore diary/
+    create
+    join
+    put b/diary/monday.md plain-diary
+    git -C b add -A
+    is_refused "diary/monday.md is ignored on another replica" -C b commit -m Backup
+}
+
+@test "a manifest, and a README that quotes a template, commit as usual" {
+    put a/.env.example API_URL=https://api.example.com POLL_SECONDS=30 LOG_LEVEL=info MAX_POSITION_SIZE=100
+    create
+    { echo '# Setup' && cat a/.env.example; } >a/README.md
+    put a/src/auth/package.json '{"name": "auth"}'
+    syncs a
+    git -C a add -A
+    git -C a commit -qm Backup
+}
+
+@test "where no hook can run, Git ignores the plainest credentials" {
+    put a/.env LOGIN=plain-login
+    put a/.env.example LOGIN=
+    create
+    git -C a config core.hooksPath "$TOP/hooks"
+    git -c hook.a.event=pre-push -c hook.a.command=: hook list pre-push >/dev/null 2>&1 && skip "this Git has other hooks"
+    try 0 -C a sync
+    has "$stderr" "a commit can publish"
+    git -C a add -A
+    same "$(staged a)" .env.example
+}
+
 @test "an operator can allow a file or a secret, and a message is screened too" {
     put a/MEMORY.md '- A note.'
     create

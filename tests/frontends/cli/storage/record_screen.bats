@@ -44,6 +44,14 @@ alone() {
     run ! hub_has A1b2A1b2A1b2A1b2
 }
 
+@test "a key or a lock may be named after a random ID, but not after a token" {
+    alone
+    try 0 -C a sync origin --ledger --yes
+    try 0 -C a once --key sheet-1QmWv7TzXk2RbN9cJd4HsLp6YgAe3FuK8oViB5nCxZt0 -- true
+    try 0 -C a lock sheet-1QmWv7TzXk2RbN9cJd4HsLp6YgAe3FuK8oViB5nCxZt0 -- true
+    try 114 -C a once --key "$(token 1)" -- true
+}
+
 @test "only an operator can allow a secret, and Strata can then copy and remove it" {
     alone
     try 0 -C a sync origin --yes
