@@ -280,7 +280,7 @@ async function run(lease, effect) {
 
   const text = encode(result);
   try {
-    await withoutSecret((saved) => lease.end(['op', 'report', '--result=-'], saved), text);
+    await withoutSecret(saved => lease.end(['op', 'report', '--result=-'], saved), text);
   } catch (cause) {
     throw new InDoubt('in_doubt', `${lease.name} has run, but that could not be recorded: ${cause}`, { cause });
   }
@@ -350,7 +350,7 @@ export async function nextTask(work, { channel, waitMs, leaseMs, retryInMs } = {
     } catch (error) {
       const fail = ['fail', '--reason=-', ...duration('--retry-in', retryInMs)];
       if (lease.lost.aborted) await lease.tryEnd(['release']);
-      else await withoutSecret((saved) => lease.step(fail, saved), String(error)).catch(() => {});
+      else await withoutSecret(saved => lease.step(fail, saved), String(error)).catch(() => {});
       throw error;
     }
   });

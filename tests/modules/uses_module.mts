@@ -172,5 +172,13 @@ async function secret() {
   await assert.rejects(strata.addTask('deploy', { data: token }), /looks like/);
 }
 
-const stories = { worker, secret, operations, surprises, sleeps, tasks_and_facts: tasksAndFacts, await_loss: awaitLoss };
+const stories = {
+  worker,
+  secret,
+  operations,
+  surprises,
+  sleeps,
+  tasks_and_facts: tasksAndFacts,
+  await_loss: awaitLoss,
+};
 await stories[process.argv[2] as keyof typeof stories]();
