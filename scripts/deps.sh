@@ -14,7 +14,7 @@ set -eu
 build="gcc libc6-dev meson ninja-build pkg-config libsqlite3-dev libjansson-dev libxxhash-dev
        libmd4c-dev libutf8proc-dev libyaml-dev nettle-dev libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev
        python3-xstatic-dagre node-diff curl"
-check="libcmocka-dev bats jq python3 git procps openssl strace libfuse3-dev"
+check="acl libcmocka-dev bats jq python3 git procps openssl strace libfuse3-dev"
 [ "$(id -u)" -eq 0 ] || check="$check fuse3" # only root can mount without fusermount3
 check_long="mandoc valgrind clang libclang-rt-dev lld spin bubblewrap socat ripgrep zsh fish mount
        rsync xfsprogs btrfs-progs bindfs exfat-fuse exfatprogs chromium nodejs npm xxd

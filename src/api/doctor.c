@@ -6,6 +6,7 @@
 #include "api/recurring/schedule_check.h"
 #include "api/storage/redact.h"
 #include "api/tasks/once_tool_list.h"
+#include "base/os/file_mode.h"
 #include "base/os/mount_check.h"
 #include "base/os/utf8_snprintf.h"
 #include "engine/core/own_entities.h"
@@ -386,8 +387,13 @@ static void check_group(struct doctor *d, bool fix)
 {
     const char *state = d->s->log.dir;
     struct st_group group = st_find_group(state);
-    size_t closed = st_group_closed(state, group, false);
-    size_t left = fix && closed > 0 ? st_group_closed(state, group, true) : closed;
+    /* A closed repository, such as `share` makes, hides the state in it. So all of it counts. */
+    struct st_pathname up = st_path_in(state, "..");
+    bool is_in_git = st_exists(st_path_in(up.text, "HEAD").text) &&
+                     st_is_same_file(st_path_in(up.text, "strata").text, state);
+    const char *top = is_in_git && st_file_is_owner_only(up.text) ? up.text : state;
+    size_t closed = st_group_closed(top, group, false);
+    size_t left = fix && closed > 0 ? st_group_closed(top, group, true) : closed;
     if (left > 0)
         report(d, 1, state, false,
                "%zu files and directories can lock out other users of group %u: their owner opens "

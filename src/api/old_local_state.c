@@ -294,6 +294,9 @@ static bool migrate_state(struct migration *m)
     if (must_close)
         (void)close_to_others(m, m->root);
 
+    /* Without the setgid bit, the files that this version adds would lock the group out. */
+    (void)st_group_closed(m->root, st_group_of_writers(m->root), true);
+
     bool is_done = for_each(m, m->root, "sync", remove_spare_logins);
     is_done &= for_each(m, m->root, "last-run", convert_last_run);
     is_done &= for_each(m, m->root, "views/seen-*", convert_marks);

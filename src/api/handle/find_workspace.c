@@ -73,6 +73,13 @@ bool st_find_outer(const char *repository, char root[ST_PATH_SIZE], char state[S
     return false;
 }
 
+static enum st_code locked_out(const char *state, struct st_fault *fault)
+{
+    st_fail(fault, ST_NO_WORKSPACE, "cannot look into %s: it is closed to this user", state);
+    return st_hint(fault, "to share a workspace, its owner runs `chgrp GROUP . && chmod g+rwxs . "
+                          "&& strata doctor --fix` in its directory, with a group that you are in");
+}
+
 enum st_code st_find_state(const char *dir, bool for_init, char out[ST_PATH_SIZE],
                            struct st_fault *fault)
 {
@@ -85,14 +92,18 @@ enum st_code st_find_state(const char *dir, bool for_init, char out[ST_PATH_SIZE
     do {
         if (join(out, at, ".strata") && st_is_state(out))
             return ST_OK;
+        if (errno == EACCES && (!for_init || strcmp(at, start) == 0))
+            return locked_out(out, fault);
         strcpy(out, at); /* the directory may be a state itself */
         if (st_is_state(out))
             return ST_OK;
         repository = git_dir_of(at, git) && join(out, git, "strata");
-        if (repository && (for_init || st_is_state(out)))
+        if (repository && st_is_state(out))
             return ST_OK;
+        if (repository && errno == EACCES)
+            return locked_out(out, fault);
     } while (!repository && go_up(at));
-    if (repository && st_find_outer(at, git, out))
+    if (repository && (for_init || st_find_outer(at, git, out)))
         return ST_OK;
     if (for_init)
         return join(out, start, ".strata")
@@ -204,13 +215,24 @@ static mode_t shared_bits(const char *value)
 struct st_group st_find_group(const char *state)
 {
     static const char *const args[] = {"config", "core.sharedRepository", NULL};
-    char up[ST_PATH_SIZE], parent[ST_PATH_SIZE], value[32];
+    char parent[ST_PATH_SIZE], value[32];
     struct st_git git;
     struct st_fault ignored;
-    struct st_group own = st_group_of(state), around = st_group_around(state);
-    if (join(up, state, "..") && st_real_path(up, parent) && is_git_dir(parent) &&
-        st_git_init(&git, st_alloc_libc(), parent, &ignored) == ST_OK &&
-        st_git_line(&git, args, value, sizeof value) == ST_OK)
-        around.bits = shared_bits(value);
-    return own.bits != 0 ? own : around;
+    struct st_group writers = st_group_of_writers(state), around = st_group_around(state);
+    if (writers.bits != 0)
+        return writers;
+
+    if (!st_real_path(state, parent))
+        snprintf(parent, sizeof parent, "%s", state);
+    if (parent[0] == '/' && go_up(parent) && is_git_dir(parent)) {
+        /* Users share the folder that they work in, and a .git that is there already inherits nothing. */
+        struct st_group folder = st_group_around(parent);
+        bool has_own_group = around.bits != 0 && st_group_of_writers(parent).bits != 0;
+        if (folder.bits != 0 && !has_own_group && strcmp(strrchr(parent, '/'), "/.git") == 0)
+            around = folder;
+        if (st_git_init(&git, st_alloc_libc(), parent, &ignored) == ST_OK &&
+            st_git_line(&git, args, value, sizeof value) == ST_OK)
+            around.bits = shared_bits(value);
+    }
+    return around.bits != 0 ? around : st_group_of(state);
 }

@@ -5,8 +5,10 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <grp.h>
 #include <libgen.h>
 #include <limits.h>
+#include <pwd.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -26,6 +28,32 @@ struct st_group st_group_around(const char *path)
     char copy[PATH_MAX];
     snprintf(copy, sizeof copy, "%s", path);
     return st_group_of(dirname(copy));
+}
+
+/* A user's private group has the user's name and no other member. Without names, the numbers decide. */
+static bool is_private_group(const struct stat *st)
+{
+    const struct passwd *user = getpwuid(st->st_uid);
+    const struct group *group = getgrgid(st->st_gid);
+    if (user == NULL || group == NULL)
+        return st->st_gid == st->st_uid;
+    for (char **member = group->gr_mem; *member != NULL; member++)
+        if (strcmp(*member, user->pw_name) != 0)
+            return false;
+    return strcmp(group->gr_name, user->pw_name) == 0;
+}
+
+struct st_group st_group_of_writers(const char *dir)
+{
+    struct stat st;
+    if (stat(dir, &st) < 0 || (st.st_mode & S_IWGRP) == 0)
+        return (struct st_group){0};
+    /* Strata sets its ACL together with the setgid bit. So one without that bit is the user's. */
+    int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    bool has_users_acl = (st.st_mode & S_ISGID) == 0 && st_os_passes_on(fd, 070, false);
+    close(fd);
+    bool is_shared = has_users_acl || !is_private_group(&st);
+    return (struct st_group){st.st_gid, is_shared ? st.st_mode & 075 : 0};
 }
 
 /* By name: to open and close a database would release SQLite's locks on it. */

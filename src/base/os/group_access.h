@@ -27,6 +27,8 @@ struct st_group {
 struct st_group st_group_of(const char *dir);
 /* The same of the directory that holds `path`. */
 struct st_group st_group_around(const char *path);
+/* The group that may write to `dir`, with or without the setgid bit, unless it is the owner's private group and no ACL names others. */
+struct st_group st_group_of_writers(const char *dir);
 
 /* Counts the files and directories at and below `path` that are closed to the group, or whose new
  * files would be. With `fix` it first opens those that it may. It follows no symbolic link. */

@@ -120,9 +120,7 @@ void st_home_repository_upgrade(strata *s)
 void st_repository_restrict(const char *root)
 {
     struct st_pathname git_dir = st_path_in(root, ".git");
-    bool has_group =
-        st_group_of(root).bits != 0 || st_find_group(st_path_in(git_dir.text, ".").text).bits != 0;
-    if (!has_group)
+    if (st_find_group(st_path_in(git_dir.text, "strata").text).bits == 0)
         st_file_make_owner_only(git_dir.text);
 }
 

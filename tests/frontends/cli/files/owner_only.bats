@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # owner_only.bats - other users of a machine read neither Strata's own files, nor a copy of an owner-only file.
-# shellcheck disable=SC2154
+# shellcheck disable=SC2154,SC2030,SC2031
 
 load ../../../support/helpers
 load ../../../support/remote_ledger
@@ -83,4 +83,131 @@ share_notes() {
     "$old" -C team init
     strata -C team status
     same "$(modes team/.strata)" 2775
+}
+
+# --- several users ---
+
+TEAM=61000
+
+# Another user cannot reach the test's directory, so the case moves to one that teardown removes.
+with_second_user() {
+    [ "$(id -u)" -eq 0 ] || skip "NOTICE: only root can act as another user"
+    place=$(mktemp -d /tmp/owner-only.XXXXXX)
+    chmod 755 "$place"
+    install -m 755 "$STRATA" "$place/strata"
+    install -d -o 61001 "$place/home"
+    printf '[safe]\ndirectory = *\n' >"$place/home/.gitconfig"
+    chmod 644 "$place/home/.gitconfig"
+    umask 022
+    mkdir "$place/work"
+    cd "$place/work" || return
+}
+
+teardown() {
+    end_clones
+    [ -z "${place:-}" ] || rm -rf "$place"
+}
+
+second() { # second COMMAND...
+    setpriv --reuid=61001 --regid=61001 --groups=$TEAM env -i HOME="$place/home" PATH="$place:/usr/bin:/bin" "$@"
+}
+
+share_with_team() {
+    chgrp $TEAM .
+    chmod g+rwxs .
+}
+
+is_locked_out() { # is_locked_out COMMAND
+    run ! second strata "$1"
+    has "$output" 'closed to this user'
+    has "$output" 'chmod g+rwxs . && strata doctor --fix'
+}
+
+@test "a group gets a folder of share by the steps that the error names" {
+    with_second_user
+    put note.md text
+    person 0 share "$HUB" --yes --name a
+    is_locked_out list
+    share_with_team
+    has "$(strata doctor)" 'can lock out'
+    is_locked_out list
+    strata doctor --fix
+    second strata add task
+    second strata append note.md more
+    second git add note.md
+    run ! grep 'lock out' <<<"$(strata doctor)"
+}
+
+@test "a group gets the state in the user's own repository, whose permissions stay" {
+    with_second_user
+    git init -q
+    strata init
+    is_locked_out list
+    is_locked_out init
+    share_with_team
+    strata doctor --fix
+    second strata add task
+    same "$(modes .git .git/hooks)" '755 755'
+}
+
+@test "without Git, a user who is locked out learns why" {
+    with_second_user
+    strata init
+    is_locked_out list
+    is_locked_out init
+}
+
+@test "a new state in an older repository is shared as its folder is" {
+    with_second_user
+    git init -q
+    share_with_team
+    strata init
+    second strata add task
+}
+
+@test "with core.sharedRepository, the state gets the folder's group" {
+    with_second_user
+    git init -q --shared=group
+    strata init
+    share_with_team
+    strata doctor --fix
+    same "$(stat -c '%a %g' .git/strata)" "2770 $TEAM"
+    second strata add task
+}
+
+@test "a state of 0.11.0 that a group can write to stays shared" {
+    find_old
+    with_second_user
+    git init -q
+    "$old" init
+    chgrp -R $TEAM .
+    chmod -R g+rwX .
+    strata add one
+    second strata add two
+    strata add three
+    same "$(find .git/strata ! -perm -g+rw -o ! -gid $TEAM)" ''
+}
+
+@test "a state of 0.11.0 that an ACL opens to a group stays shared" {
+    find_old
+    with_second_user
+    "$old" init
+    command -v setfacl || skip "NOTICE: setfacl is not installed"
+    setfacl -R -m "g:$TEAM:rwX,d:g:$TEAM:rwX" .
+    strata add one
+    second strata add two
+}
+
+@test "a umask of 002 shares neither a new state, nor an old one with a private group" {
+    find_old
+    with_second_user
+    umask 002
+    "$old" init
+    same "$(modes .strata)" 775
+    strata status
+    same "$(modes .strata)" 700
+
+    mkdir ../new
+    setpriv --regid=$TEAM --clear-groups "$STRATA" -C ../new init
+    same "$(modes ../new/.strata)" 700
 }
