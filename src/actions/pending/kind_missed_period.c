@@ -22,10 +22,12 @@ int missed_period_cases_find(struct case_search *all)
         if (st_operation_is_taken(all->s, key))
             continue;
 
-        code = case_add(all, CASE_COMMAND, NULL, key,
-                        (uint64_t)json_integer_value(json_object_iter_value(at)),
-                        out_json_line("%s has not run, because the ledger was unavailable", key),
-                        json_pack("{s:b,s:i,s:[]}", "missed", true, "count", 0, "operations"));
+        code = case_add(
+            all, CASE_COMMAND, NULL, key, (uint64_t)json_integer_value(json_object_iter_value(at)),
+            out_json_line(
+                "%s has not run, because the ledger or a file that it depends on was unavailable",
+                key),
+            json_pack("{s:b,s:i,s:[]}", "missed", true, "count", 0, "operations"));
     }
     return code == STRATA_NOT_FOUND ? STRATA_OK : code;
 }

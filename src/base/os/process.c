@@ -29,6 +29,9 @@
 #define STEP_MS_DEFAULT 100
 /* A filter such as `tee` prints the last lines of a script just after its end. Milliseconds. */
 #define LATE_OUTPUT_MS 250
+/* A slow one goes on, with pauses that are shorter than the first of these, and for at most the second. */
+#define FILTER_PAUSE_MS 1000
+#define FILTER_MS_MAX   10000
 
 /* The channels to a new process. REPORT carries the errno of a failed execution. GO carries one
  * byte when the watchdog runs. */
@@ -375,13 +378,30 @@ static void relay(int from, int stream)
     }
 }
 
+/* Reads until the streams end, or standard output falls silent. False: it has done neither in time. */
+static bool read_late_output(struct st_process *p)
+{
+    uint64_t start_ms = st_clock_ms(ST_CLOCK_AWAKE), until_ms = start_ms + LATE_OUTPUT_MS;
+    for (uint64_t now_ms = start_ms; now_ms < until_ms; now_ms = st_clock_ms(ST_CLOCK_AWAKE)) {
+        if (p->fds[OUT] < 0 && p->fds[ERR] < 0)
+            return true;
+        if (p->fds[OUT] >= 0 && now_ms - start_ms > FILTER_MS_MAX)
+            return false;
+
+        struct pollfd polls[] = {{p->fds[OUT], POLLIN, 0}, {p->fds[ERR], POLLIN, 0}};
+        (void)poll(polls, 2, (int)(until_ms - now_ms));
+        if (polls[0].revents != 0 && pump(p, OUT) > 0)
+            until_ms = st_clock_ms(ST_CLOCK_AWAKE) + FILTER_PAUSE_MS;
+        if (polls[1].revents != 0)
+            pump(p, ERR);
+    }
+    return true;
+}
+
+/* A silent descendant is a server. One that keeps printing may be a filter, so the output is not known to be whole. */
 static void hand_over_output(struct st_process *p)
 {
-    st_fd_close(&p->fds[END]); /* it would end each step at once */
-    uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + LATE_OUTPUT_MS;
-    while ((p->fds[OUT] >= 0 || p->fds[ERR] >= 0) && st_clock_ms(ST_CLOCK_AWAKE) < until_ms)
-        st_process_step(p, LATE_OUTPUT_MS);
-
+    p->has_endless_output = !read_late_output(p);
     for (int i = OUT; i <= ERR; i++)
         if (p->fds[i] >= 0)
             relay(p->fds[i], i);

@@ -39,11 +39,12 @@ struct st_process {
     bool relays_late_output;
     struct st_watchdog *watchdog; /* starts before the program does; NULL: none */
     /* out */
-    int error;      /* errno, if the program could not be executed */
-    int read_error; /* errno, if a part of its output is lost */
-    int status;     /* exit status, or 128 + signal */
-    int signal;     /* that killed it; 0: none */
-    int forwarded;  /* the last signal that it got through us; 0: none */
+    int error;               /* errno, if the program could not be executed */
+    int read_error;          /* errno, if a part of its output is lost */
+    bool has_endless_output; /* with `relays_late_output`: `take` may not have got all of it */
+    int status;              /* exit status, or 128 + signal */
+    int signal;              /* that killed it; 0: none */
+    int forwarded;           /* the last signal that it got through us; 0: none */
     /* private */
     pid_t id;
     bool ended;

@@ -204,7 +204,7 @@ static struct st_buf result_make(struct once *o, const struct child *child, uint
                                   st_buf_str(&child->err)};
     if (kept.err.n > ST_ONCE_STREAM_SIZE_MAX || child->err.failed)
         kept.cut = ST_ONCE_ERR_CUT;
-    if (child->out.failed || child->process.read_error != 0)
+    if (child->out.failed || child->process.read_error != 0 || child->process.has_endless_output)
         kept.cut = ST_ONCE_OUT_CUT;
     kept.err.n = MIN(kept.err.n, ST_ONCE_STREAM_SIZE_MAX);
 

@@ -302,6 +302,18 @@ EOF
     done
 }
 
+@test "a slow filter's output is saved whole, and endless output is not replayed in part" {
+    for _ in first later; do
+        try 0 once --key slow -- bash -c 'exec > >(while read -r line; do echo "$line"; sleep 0.1; done); seq 10'
+        same "$output" "$(seq 10)"
+    done
+
+    "$STRATA" once --key endless -- sh -c 'until [ -e stop ]; do echo line; sleep 0.1; done &' >out 3>&-
+    touch stop
+    try 113 once --key endless -- sh -c 'until [ -e stop ]; do echo line; sleep 0.1; done &'
+    same "$output" ""
+}
+
 @test "closed standard descriptors do not let answers into the state" {
     "$STRATA" fact set a b c
     for n in 1 2 3; do
