@@ -79,8 +79,9 @@ static void add_staying(void *arg, const char *path, const char *reason)
     struct st_grant_step *step = files->step;
     ST_TRACE("grant: %s cannot follow the release", path);
     st_file_warning_add(&files->warning, st_str_of(path), reason);
-    bool is_needed = step->has_run && st_next_grant_needs(step, path);
-    if (step->has_run)
+    bool is_change = step->has_run && strcmp(reason, ST_SET_BACK_REASON) != 0;
+    bool is_needed = is_change && st_next_grant_needs(step, path);
+    if (is_change)
         add_changed(step, path);
     files->failed |=
         !st_stuck_files_collect(step->s, path, reason, step->grant, is_needed, &files->members);
@@ -96,6 +97,17 @@ static void add_unrecorded(struct staying_files *files)
         add_staying(files, st_take_until(&rest, '\0').p, "not recorded yet");
 }
 
+static bool is_set_back_by_git(const struct st_file_entry *e)
+{
+    if (e->problem == ST_PROBLEM_VANISHED)
+        return strcmp(e->reason, ST_REASON_MOVED_HEAD) == 0 ||
+               strcmp(e->reason, ST_REASON_UNCOMMITTED) == 0;
+
+    bool may_be_edited = e->refusal != ST_REFUSAL_NONE || e->file.unfinished_ms != 0 ||
+                         strcmp(e->reason, ST_REASON_IN_DOUBT) == 0;
+    return st_entry_hold(e) == ST_PROBLEM_HELD && !may_be_edited;
+}
+
 static void add_stuck(struct staying_files *files, uint64_t granted_ms)
 {
     strata *s = files->step->s;
@@ -105,8 +117,12 @@ static void add_stuck(struct staying_files *files, uint64_t granted_ms)
 
         /* This holder has used the text here, which an earlier one may have left without a release. */
         bool was_used = files->step->has_run && strcmp(e->path, files->step->named) == 0;
-        if (why != NULL && (was_used || has_changed_since(s, e, granted_ms)))
-            add_staying(files, e->path, why);
+        if (why == NULL || !(was_used || has_changed_since(s, e, granted_ms)))
+            continue;
+
+        /* If the command depends on the file, it has probably changed it, and a stash may have that change. */
+        bool has_no_edit = is_set_back_by_git(e) && !st_grant_needs(files->step, e->path);
+        add_staying(files, e->path, has_no_edit ? ST_SET_BACK_REASON : why);
     }
 }
 

@@ -165,6 +165,11 @@ static enum st_dependence dependence_on(const struct st_grant_step *step, const 
     });
 }
 
+bool st_grant_needs(const struct st_grant_step *step, const char *path)
+{
+    return dependence_on(step, path, st_grant_streak(step, path)) != ST_DEPENDS_NOT;
+}
+
 void st_dependency_each(struct st_grant_step *step, st_dependency_visit *visit, void *arg)
 {
     if (step->named[0] != '\0' && dependence_on(step, step->named, 0) == ST_DEPENDS_BY_NAME)

@@ -23,6 +23,7 @@ unsigned st_grant_streak(const struct st_grant_step *step, const char *wanted);
 typedef void st_dependency_visit(void *arg, const char *path, enum st_dependence dependence);
 /* Visits each file that the grant depends on. The visitor borrows the path, and may use the step's handles. */
 void st_dependency_each(struct st_grant_step *step, st_dependency_visit *visit, void *arg);
+bool st_grant_needs(const struct st_grant_step *step, const char *path);
 
 /* Whether the next grant depends on a file that has changed during this one. */
 bool st_next_grant_needs(const struct st_grant_step *step, const char *path);

@@ -151,6 +151,7 @@ static void look_at_stuck(void *arg, const struct st_stuck_file *file)
 {
     struct outdated_search *search = arg;
     if (!st_str_equal(file->path, st_str_of(search->path)) ||
+        st_str_equal(file->reason, ST_STR(ST_SET_BACK_REASON)) ||
         st_own_copy_is_merged(search->step->s, file))
         return;
 

@@ -62,6 +62,41 @@ hold() { # a script that puts the counter on hold
     gives "" locked b true
 }
 
+@test "a stash during a claim stops no lock on another machine" {
+    begin
+    git -C a commit -qm one
+    gives 1 under count.txt b "$COUNT"
+    gives "" under new.txt a 'echo 1 >new.txt'
+    try 0 -C a add unrelated
+    try 0 -C a claim 1 --agent bob
+    git -C a stash -q
+    [ ! -e a/new.txt ]
+    try 0 -C a "done" 1 --agent bob
+    syncs a
+    gives 2 under count.txt b "$COUNT"
+    gives 1 under new.txt b 'cat new.txt'
+}
+
+@test "a file that Git sets back under a lock does not become its dependency" {
+    begin
+    git -C a commit -qm one
+    gives 1 under count.txt b "$COUNT"
+    gives "" under new.txt a 'echo 1 >new.txt'
+    run -0 under deploy a 'git reset -q --hard'
+    has "$output" "count.txt (set back by Git)"
+    run -0 under deploy a 'git reset -q --hard'
+    run -0 under deploy b true
+    gives 2 under count.txt b "$COUNT"
+}
+
+@test "a stash may hide the change of a file that the lock depends on" {
+    begin
+    git -C a commit -qm one
+    gives 1 locked b "$COUNT"
+    run -0 locked a "$COUNT; git stash -q"
+    refuses "count.txt (on a: " numbers b
+}
+
 @test "a grant of over ten minutes does not count" {
     begin
     age='for mark in .git/strata/views/grants/*; do

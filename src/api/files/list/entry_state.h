@@ -29,6 +29,8 @@ void st_entry_set_unfinished(strata *s, struct st_file_entry *e, uint64_t since_
 #define ST_REASON_UNEXPLAINED   "either you or Git removed what was never committed"
 #define ST_REASON_IN_DOUBT      "that may be your change or Git's"
 #define ST_REASON_BEFORE_STASH  "`git stash pop` would undo that"
+#define ST_REASON_MOVED_HEAD    "Git has moved HEAD"
+#define ST_REASON_UNCOMMITTED   "Git may have removed what was never committed"
 
 /* Copies the reason. */
 void st_entry_set_problem(strata *s, struct st_file_entry *e, enum st_file_problem problem,

@@ -17,6 +17,9 @@
 /* Why the file on disk and the shared text cannot be brought together now; NULL: they can. */
 const char *st_entry_why_stuck(const struct st_file_entry *e);
 
+/* The reason of a member whose file has no edit to send. It gives a warning, but stops no command. */
+#define ST_SET_BACK_REASON "set back by Git"
+
 /* Collects the operation that adds a member. Writing it needs no lock. False: out of memory. */
 bool st_stuck_files_collect(strata *s, const char *path, const char *reason, const char *grant,
                             bool is_needed, struct st_file_ops *ops);
