@@ -161,6 +161,16 @@ static void look_at_stuck(void *arg, const struct st_stuck_file *file)
         note_unless_answered(search, ST_OUTDATED_STUCK, file->replica, file->reason, file->member);
 }
 
+/* A machine's number has only the high half of its replica's id. */
+static enum st_code complete_id(void *arg, uint64_t replica, uint64_t met_by_ms)
+{
+    uint64_t *id = arg;
+    (void)met_by_ms;
+    if (replica >> 32 == *id >> 32)
+        *id = replica;
+    return ST_OK;
+}
+
 static void look_at_dead_holder(void *arg, const struct st_dead_holder *holder)
 {
     struct outdated_search *search = arg;
@@ -170,10 +180,12 @@ static void look_at_dead_holder(void *arg, const struct st_dead_holder *holder)
         st_dead_holder_is_settled(step->s, holder->token))
         return;
 
+    uint64_t replica = holder->machine;
+    (void)st_lib_names_each(step->s, complete_id, &replica);
+
     char why[64];
     st_format_whole(why, sizeof why, "fencing token %" PRIu64, holder->token);
-    note_unless_answered(search, ST_OUTDATED_IN_DOUBT, holder->machine, st_str_of(why),
-                         st_str_of(why));
+    note_unless_answered(search, ST_OUTDATED_IN_DOUBT, replica, st_str_of(why), st_str_of(why));
 }
 
 static void look_at_history(struct outdated_search *search)

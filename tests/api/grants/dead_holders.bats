@@ -54,6 +54,14 @@ await_refusal() { # await_refusal LOCK
     gives 2 under count.txt b "$COUNT"
 }
 
+@test "retiring that machine ends the doubt" {
+    begin
+    die_under count.txt "$COUNT"
+    eventually await_refusal count.txt
+    person 0 -C b sync --retire a
+    gives 1 under count.txt b "$COUNT"
+}
+
 @test "that machine goes on by itself, and its release ends the doubt" {
     begin
     die_under count.txt "$COUNT"
