@@ -46,20 +46,21 @@ void st_grants_set_input(strata *s, const char *input)
         s->command_input = input;
 }
 
+/* A partly read input has no path here. It belongs to the caller, as in `while read ...; done <FILE`. */
 void st_input_find(struct st_grant_step *step)
 {
     const char *opened = step->caller->command_input;
     struct st_displaced displaced;
-    if (opened == NULL)
+    if (opened == NULL || opened[0] == '\0')
         return;
 
     if (find_displaced(step->s, STDIN_FILENO, &displaced))
         st_format_whole(step->input, sizeof step->input, "%s", displaced.path);
-    else if (opened[0] == '\0' || st_files_relative_any(step->s, opened, step->input) != STRATA_OK)
+    else if (st_files_relative_any(step->s, opened, step->input) != STRATA_OK)
         step->input[0] = '\0';
 }
 
-/* If a part of the input has been read, the new file has no such position. */
+/* If an earlier attempt has read a part of the input, the new file has no such position. */
 void st_input_follow(struct st_grant_step *step)
 {
     if (step->input[0] == '\0')

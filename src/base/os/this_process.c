@@ -113,7 +113,8 @@ struct st_pathname st_input_path(void)
 {
     struct stat info;
     struct st_pathname path;
-    if (fstat(STDIN_FILENO, &info) != 0 || !S_ISREG(info.st_mode) || info.st_nlink == 0)
+    if (fstat(STDIN_FILENO, &info) != 0 || !S_ISREG(info.st_mode) || info.st_nlink == 0 ||
+        lseek(STDIN_FILENO, 0, SEEK_CUR) != 0)
         return (struct st_pathname){""};
     return st_descriptor_path(STDIN_FILENO, path.text) ? path : (struct st_pathname){""};
 }

@@ -23,7 +23,7 @@ bool st_environment_set(const char *name, const char *value);
 
 /* Opens the standard streams that the caller left closed. */
 void st_streams_open(void);
-/* The absolute path of standard input, if that is a regular file with a name. Otherwise "". */
+/* The absolute path of standard input, if that is a regular file with a name, and is still unread. Otherwise "". */
 struct st_pathname st_input_path(void);
 bool st_stream_has_file(int fd, const char *path);
 bool st_stream_appends(int fd);

@@ -137,20 +137,24 @@ hold() { # a script that puts the counter on hold
     run -0 under count.txt b true
 }
 
-@test "standard input is opened again, unless a part of it has been read or it is gone" {
+@test "standard input is opened again, unless it is gone" {
     begin
     gives 1 locked a "$COUNT"
     gives 1 under reader b cat <b/count.txt
 
-    gives 2 locked a "$COUNT"
-    {
-        read -r _
-        refuses "since the shell opened it" reader b
-    } <b/count.txt
-
     locked b 'rm count.txt; echo x >other.txt'
     run -116 --separate-stderr strata -C a once --key read -- cat <a/count.txt
     has "$stderr" count.txt
+}
+
+@test "a partly read input belongs to the caller's loop" {
+    put a/hosts.txt $'one\ntwo'
+    begin
+    gives "" under hosts.txt a 'echo three >>hosts.txt'
+    while read -r host; do
+        under "host-$host" b "echo $host"
+    done <b/hosts.txt >ran
+    same "$(cat ran)" $'one\ntwo'
 }
 
 @test "a key whose input is outdated stays free, and so does the amount of a spend" {
