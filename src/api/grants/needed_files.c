@@ -95,15 +95,16 @@ static bool is_known_file(strata *s, const char *given, char path[ST_PATH_SIZE])
 }
 
 /* A name counts from the top of the folder. If no file is there, it may count from the current directory. */
-static void find_named(struct st_grant_step *step)
+static bool find_named(struct st_grant_step *step, const char *grant)
 {
     strata *s = step->s;
-    const char *name = strchr(step->grant, ' ') + 1;
+    const char *name = strchr(grant, ' ') + 1;
     struct st_pathname from_top = st_path_in(s->files->root, "%s", name);
     if (is_known_file(s, from_top.text, step->named) || is_known_file(s, name, step->named))
-        return;
+        return true;
     if (st_files_relative_any(s, from_top.text, step->named) != STRATA_OK)
         step->named[0] = '\0';
+    return false;
 }
 
 void st_grant_history_read(struct st_grant_step *step)
@@ -114,8 +115,10 @@ void st_grant_history_read(struct st_grant_step *step)
     *h = (struct st_grant_history){.note = st_buf_new()};
     name_series(step);
     (void)st_files_list(step->s);
-    if (step->named[0] == '\0')
-        find_named(step);
+    bool is_found = step->named[0] != '\0' || find_named(step, step->grant);
+    bool has_period = step->series[0] != '\0' && !st_grant_is_lock(step);
+    if (!is_found && has_period)
+        (void)find_named(step, step->series);
     if (step->series[0] == '\0' || st_ledger_peek(ledger) != ST_OK)
         return;
 

@@ -183,6 +183,13 @@ hold() { # a script that puts the counter on hold
     try 0 -C b once --key other -- true
 }
 
+@test "a key with a period can be named after a file" {
+    begin
+    run -0 under count.txt a "$(hold)"
+    try 116 -C b once --key count.txt --per day -- true
+    has "$stderr" "depends on count.txt"
+}
+
 @test "the steps of programs and MCP are refused too" {
     begin
     run -0 under count.txt a "$(hold)"
