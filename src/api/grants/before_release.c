@@ -126,6 +126,19 @@ static void add_stuck(struct staying_files *files, uint64_t granted_ms)
     }
 }
 
+static void list_dependency(void *paths, const char *path, enum st_dependence dependence)
+{
+    (void)dependence;
+    st_buf_add_item(paths, st_str_of(path));
+}
+
+static void add_own_copies(struct staying_files *files, uint64_t granted_ms)
+{
+    ST_AUTO(st_buf_release) struct st_buf needed = st_buf_new();
+    st_dependency_each(files->step, list_dependency, &needed);
+    st_own_copies_each_changed(files->step->s, granted_ms, st_buf_str(&needed), add_staying, files);
+}
+
 static void warn_of_local_changes(struct st_grant_step *step, uint64_t granted_ms)
 {
     struct st_file_warning warning = {0};
@@ -159,7 +172,7 @@ void st_release_record_edits(struct st_grant_step *step, uint64_t granted_ms)
 
     /* A task's changes in its worktree are meant to travel by commit. */
     if (step->is_turn)
-        st_own_copies_each_changed(s, granted_ms, step->named, add_staying, &files);
+        add_own_copies(&files, granted_ms);
 
     int code = files.failed ? st_lib_no_memory(s) : STRATA_OK;
 

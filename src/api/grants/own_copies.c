@@ -112,7 +112,7 @@ static bool is_hidden(const char *path)
     return path[0] == '.' || strstr(path, "/.") != NULL;
 }
 
-void st_own_copies_each_changed(strata *s, uint64_t since_ms, const char *named,
+void st_own_copies_each_changed(strata *s, uint64_t since_ms, struct st_str needed,
                                 st_own_copy_visit *visit, void *arg)
 {
     struct own_copy_search search = {.s = s};
@@ -121,8 +121,11 @@ void st_own_copies_each_changed(strata *s, uint64_t since_ms, const char *named,
         return;
 
     st_git_list_changed(s, &paths);
-    if (!st_text_lists(st_buf_str(&paths), '\0', st_str_of(named)))
-        st_buf_add_item(&paths, st_str_of(named));
+    while (needed.n > 0) {
+        struct st_str path = st_take_until(&needed, '\0');
+        if (!st_text_lists(st_buf_str(&paths), '\0', path))
+            st_buf_add_item(&paths, path);
+    }
 
     for (struct st_str rest = st_buf_str(&paths); rest.n > 0;) {
         const char *path = st_take_until(&rest, '\0').p;

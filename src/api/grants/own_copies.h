@@ -18,8 +18,9 @@ typedef void st_own_copy_visit(void *arg, const char *path, const char *reason);
 void st_own_copies_each_differing(strata *s, st_own_copy_visit *visit, void *arg);
 /* Whether it is one of those, and HEAD lacks the shared text too. May run Git. */
 bool st_own_copy_is_behind(strata *s, const char *path);
-/* Visits those that have been written here since that time, and are not staged or else are `named`. Runs Git. */
-void st_own_copies_each_changed(strata *s, uint64_t since_ms, const char *named,
+/* Visits those that have been written here since that time, and are not staged or else are `needed`. Each of
+ * those paths ends with a NUL. Runs Git. */
+void st_own_copies_each_changed(strata *s, uint64_t since_ms, struct st_str needed,
                                 st_own_copy_visit *visit, void *arg);
 /* Whether it is such a change, and the shared text has changed since. A linked worktree cannot report that its
  * commit has been merged, so this is the only sign. */

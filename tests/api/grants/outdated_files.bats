@@ -225,6 +225,19 @@ except strata.StrataError as error: print(error.code)'
     refuses "main worktree" count.txt early
 }
 
+@test "a commit in a linked worktree does not hide the change of a learned file" {
+    begin
+    gives 1 locked a "$COUNT"
+    git -C a commit -qam one
+    git -C a worktree add -q ../linked
+    run -0 locked linked "$COUNT; git commit -qam two"
+    refuses "linked worktree" numbers b
+
+    git -C a merge -q linked
+    gives 3 locked a "$COUNT"
+    gives 4 locked b "$COUNT"
+}
+
 @test "a lock that is named after a local file works on one machine, until an operator moves it" {
     begin
     run -0 under jobs.db a 'echo 1 >>jobs.db'
