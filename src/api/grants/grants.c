@@ -251,7 +251,8 @@ static struct st_str guarded_file(struct st_grant_step *step)
         return ST_STR("");
 
     bool is_guarded = st_file_latest_edit(step->s, step->named).time_ms != 0 ||
-                      st_file_stays_local(step->s, step->named);
+                      st_file_stays_local(step->s, step->named) ||
+                      st_file_would_be_shared(step->s, step->named);
     return is_guarded ? st_str_of(step->named) : ST_STR("");
 }
 

@@ -211,6 +211,17 @@ bool st_file_stays_local(strata *s, const char *path)
     return !st_file_warning_is_empty(&found);
 }
 
+/* A whole directory would also take a file named "deploy". So only the type tells a file's name from any other. */
+bool st_file_would_be_shared(strata *s, const char *path)
+{
+    if (!st_name_has_extension(path, ST_SHARED_EXTENSIONS))
+        return false;
+
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates file = {0};
+    st_path_candidates_add(&file, (struct st_path_candidate){.path = path});
+    return st_path_candidates_judge(s, &file) == STRATA_OK && file.list->scope != ST_SCOPE_NONE;
+}
+
 bool st_file_needs_no_home(strata *s, const char *path)
 {
     const struct st_file_entry *e = st_files_entry(s, path);

@@ -14,6 +14,8 @@
 void st_local_changes_add(strata *s, uint64_t since_ms, struct st_file_warning *warning);
 /* Whether it is a regular file that would be added after any change. If it is a local one, this runs Git. */
 bool st_file_stays_local(strata *s, const char *path);
+/* Whether the name ends like a note or a table, and a new file of that name would be shared. Then it runs Git. */
+bool st_file_would_be_shared(strata *s, const char *path);
 /* Whether the file is shared or ignored here. It need not exist. Runs Git. */
 bool st_file_needs_no_home(strata *s, const char *path);
 

@@ -81,8 +81,24 @@ await_refusal() { # await_refusal LOCK
     gives 8 under count.txt b "$COUNT"
 }
 
-@test "any other lock just expires" {
+@test "a file is in doubt even if the holder has created it" {
     begin
+    die_under new.txt 'echo 1 >new.txt'
+    eventually await_refusal new.txt
+    syncs a
+    gives 1 under new.txt b 'cat new.txt'
+}
+
+@test "any other lock just expires" {
+    put a/.gitignore ignored.txt
+    begin
+    for lock in ignored.txt example.org; do
+        die_under $lock true
+    done
+    for lock in ignored.txt example.org; do
+        gives "" under $lock b true --wait 30s
+    done
+
     gives 1 locked a "$COUNT"
     die_under numbers true
     gives 2 locked b "$COUNT" --wait 30s
