@@ -48,6 +48,8 @@ COMMANDS = [
      "job once --key g -- sh -c 'echo @; echo @ >&2' && "
      "job once --key h --class queryable -- sh -c 'kill -9 $$'; "
      "job once --key h --class queryable --check 'echo @' -- sh -c 'kill -9 $$'"),
+    ("once put-part", 0, "export T=@; job once --key long -- sh -c 'seq 30000; echo $T'"),
+    ("once period", 114, "job once --key @ --per day -- true"),
     ("work end, work output, work partial, work return", 0,
      "export T=@; strata add three; job work --wait 0s -- sh -c 'echo $T' && strata list --all | grep -q 'done.*three'"),
     ("hook, hook begin, hook end", 0,

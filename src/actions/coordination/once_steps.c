@@ -257,7 +257,7 @@ const struct action once_step_actions[] = {
     },
     {
         .name = "once get-part",
-        .params = {&param_op_key, &param_grant_token, &param_once_part},
+        .params = {&param_grant_token, &param_once_part},
         .offered = TO_HTTP,
         .reads = true,
         .run = once_get_part,

@@ -31,8 +31,7 @@ int reach_op_period_key(strata *s, const char *key, int per, const char *zone, u
                         char out[STRATA_NAME_SIZE_MAX + 1]);
 int reach_output_part_put(strata *s, const char *key, uint64_t token, uint64_t number,
                           struct st_str part);
-int reach_output_part_get(strata *s, const char *key, uint64_t token, uint64_t number,
-                          struct st_str *out);
+int reach_output_part_get(strata *s, uint64_t token, uint64_t number, struct st_str *out);
 /* For a server, the request needs a term. If the operation is to run, *left_ms is what is left of it. */
 int reach_op_begin(strata *s, const strata_op_request *request, strata_op_answer *answer,
                    uint64_t *left_ms);

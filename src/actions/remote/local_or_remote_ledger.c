@@ -297,13 +297,13 @@ int reach_output_part_put(strata *s, const char *key, uint64_t token, uint64_t n
     return step_run(&step);
 }
 
-int reach_output_part_get(strata *s, const char *key, uint64_t token, uint64_t number,
-                          struct st_str *out)
+int reach_output_part_get(strata *s, uint64_t token, uint64_t number, struct st_str *out)
 {
     if (s != NULL)
         return st_output_part_get(s, token, number, out);
 
-    struct remote_request step = op_step("once get-part", key, token);
+    struct remote_request step = step_of("once get-part");
+    step_number(&step, "token", token);
     step_number(&step, "part", number);
     step.only_reads = true;
     int code = step_run(&step);

@@ -280,7 +280,7 @@ static int replay(struct once *o, const strata_operation *op)
     st_buf_add_str(&err, k.err);
     int code = STRATA_OK;
     if ((k.cut & ST_ONCE_OUT_CONTINUES) != 0)
-        code = once_output_load(o->c->s, o->key, op->token, &out);
+        code = once_output_load(o->c->s, op->token, &out);
     if (code == STRATA_NOT_FOUND)
         return replay_without_output(o, ran, k.exit, "has been pruned");
     if (code != STRATA_OK)

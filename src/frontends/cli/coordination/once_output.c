@@ -36,11 +36,11 @@ void once_output_save(strata *s, const char *key, uint64_t token, struct st_once
         kept->cut = ST_ONCE_OUT_CUT;
 }
 
-int once_output_load(strata *s, const char *key, uint64_t token, struct st_buf *out)
+int once_output_load(strata *s, uint64_t token, struct st_buf *out)
 {
     for (uint64_t number = 0; number < ST_ONCE_PARTS_MAX; number++) {
         struct st_str part;
-        int code = reach_output_part_get(s, key, token, number, &part);
+        int code = reach_output_part_get(s, token, number, &part);
         if (code != STRATA_OK)
             return code;
 
