@@ -263,6 +263,7 @@ except strata.StrataError as error: print(error.code)'
     begin
     for folder in a b; do
         run -0 under cache.db $folder 'echo 1 >cache.db'
+        syncs $folder # the note that this file stays local may come one command later
         gives "" under .lock $folder ': >.lock'
         gives "" under .claude $folder 'mkdir .claude'
     done
