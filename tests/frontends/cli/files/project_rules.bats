@@ -240,6 +240,11 @@ is_quiet() { # is_quiet MACHINE
 
 @test "a later rule warns of recorded memory, and its command erases that before it is sent" {
     share_clients a
+
+    # A background process would send the record as soon as the remote is back.
+    local lock=a/.claude/.git/strata/strong/git/background.lock
+    rm -f $lock
+    mkdir -p $lock
     mv "$HUB" offline
     later a work/hr "$CORP/hr" okapi
     run ! sync_homes a
