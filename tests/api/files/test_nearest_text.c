@@ -41,6 +41,7 @@ static const struct row {
     {"it ticks and extends the line", "M.md", "idle|", "idle|- [ ] pay|", "idle|- [x] pay (done on 5 May, 12 euros)|", SEEN, "", NULL},
     {"it extends the line", "M.md", "idle|", "idle|- tea|", "idle|- tea, but only green|", SEEN, "", NULL},
     {"it corrects the line", "M.md", "idle|", "idle|the dentist is on Mnoday|", "idle|the dentist is on Monday|", SEEN, "", NULL},
+    {"it corrects the last word", "M.md", "idle|", "idle|the dentist is on Monday.|", "idle|the dentist is on Friday.|", SEEN, "", NULL},
     {"it changes a row with an id", "l.jsonl", "{}|", "{}|{\"id\":7,\"n\":1}|", "{}|{\"id\": 7, \"n\": 2}|", SEEN, "", NULL},
     {"it has the removal", "M.md", "idle|due|", "idle|", "idle|tea|", SEEN, "", NULL},
     {"it removes one of two new lines", "M.md", "idle|", "idle|paid|sent|", "idle|sent|", SEEN, "", NULL},

@@ -192,6 +192,7 @@ enum st_line_likeness st_line_likeness(enum st_format format, struct st_str old,
         new = st_text_from(new, number.n);
     }
     size_t size = MAX(old.n, new.n);
+    const char *end = old.p + old.n;
     keep_difference(&old, &new);
     size_t changed = MAX(old.n, new.n);
     bool changes_number = st_text_has_digit(old) || st_text_has_digit(new);
@@ -200,9 +201,11 @@ enum st_line_likeness st_line_likeness(enum st_format format, struct st_str old,
     if (changes_number && is_data)
         return ST_LINES_DIFFER;
 
-    /* Another word, such as a name, may as well make another entry. */
-    bool is_spelling = !changes_number && changed <= SPELLING_SIZE_MAX && 4 * changed < size;
-    if (is_spelling && !is_data)
+    /* Another last word usually corrects a statement. An earlier one, such as a name, may make another entry. */
+    const char *rest = old.p + old.n;
+    bool is_last_word = memchr(rest, ' ', (size_t)(end - rest)) == NULL;
+    bool is_small = !changes_number && 4 * changed < size;
+    if (is_small && !is_data && (is_last_word || changed <= SPELLING_SIZE_MAX))
         return ST_LINE_CORRECTS;
     return 2 * changed < size ? ST_LINES_RESEMBLE : ST_LINES_DIFFER;
 }
