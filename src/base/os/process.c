@@ -31,7 +31,7 @@
 #define LATE_OUTPUT_MS 250
 /* A slow one goes on, with pauses that are shorter than the first of these, and for at most the second. */
 #define FILTER_PAUSE_MS 1000
-#define FILTER_MS_MAX   10000
+#define FILTER_MS_MAX   2000
 
 /* The channels to a new process. REPORT carries the errno of a failed execution. GO carries one
  * byte when the watchdog runs. */

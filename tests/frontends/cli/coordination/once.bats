@@ -304,8 +304,8 @@ EOF
 
 @test "a slow filter's output is saved whole, and endless output is not replayed in part" {
     for _ in first later; do
-        try 0 once --key slow -- bash -c 'exec > >(while read -r line; do echo "$line"; sleep 0.1; done); seq 10'
-        same "$output" "$(seq 10)"
+        try 0 once --key slow -- bash -c 'exec > >(while read -r line; do echo "$line"; sleep 0.1; done); seq 5'
+        same "$output" "$(seq 5)"
     done
 
     "$STRATA" once --key endless -- sh -c 'until [ -e stop ]; do echo line; sleep 0.1; done &' >out 3>&-
