@@ -19,7 +19,7 @@ struct commit_search {
     struct st_path_candidates added; /* the commits' files that the list lacks */
     struct st_map added_numbers;     /* by path; from 1 */
     char reason[128];
-    bool has_failed; /* to read an object */
+    int code; /* of the first check that has failed */
 };
 
 /* Submodules, deleted files and huge ones have no text to read. The text is lent until the next call. */
@@ -29,7 +29,8 @@ static struct st_str text_of(struct commit_search *c, struct st_str id)
     struct st_str text;
     (void)snprintf(name, sizeof name, "%.*s", (int)id.n, id.p);
     enum st_code code = st_git_object_read(&c->git, name, ST_FILE_SIZE_MAX, &text);
-    c->has_failed |= code != ST_OK && code != ST_NOT_FOUND && code != ST_LIMIT;
+    if (code != ST_OK && code != ST_NOT_FOUND && code != ST_LIMIT)
+        c->code = st_lib_fault(c->s, c->git.fault);
     return code == ST_OK ? text : ST_STR("");
 }
 
@@ -91,12 +92,20 @@ static const char *unlisted_reason(struct commit_search *c, const char *path, st
 
     struct st_file_entry e = {ST_ENTRY_FILE, file->scope, file->path, file->is_whole, .reason = ""};
     enum st_file_refusal refusal = ST_REFUSAL_NONE;
-    (void)st_copy_screen(c->s, &e, text_of(c, id), ST_STR(""), &refusal);
-    return refusal != ST_REFUSAL_NONE ? HELD_REASON : NULL;
+    int code = st_copy_screen(c->s, &e, text_of(c, id), ST_STR(""), &refusal);
+    if (refusal != ST_REFUSAL_NONE)
+        return HELD_REASON;
+    if (code != STRATA_OK)
+        c->code = code;
+    return NULL;
 }
 
 static int judge_unlisted(struct commit_search *c, struct st_str changes)
 {
+    int code = st_files_list(c->s);
+    if (code != STRATA_OK)
+        return code;
+
     while (changes.n > 0) {
         struct st_str change = st_take_until(&changes, '\0');
         struct st_str path = change.p[0] == ':' ? st_take_until(&changes, '\0') : ST_STR("");
@@ -167,7 +176,7 @@ int st_unpublishable_each(strata *s, const char *revisions, st_unpublishable_vis
     int code = st_exceptions_apply(s, &c.list) ? STRATA_OK : st_lib_no_memory(s);
     if (code == STRATA_OK && !list_changes(&c, revisions, &changes))
         code = st_lib_fault(s, &fault);
-    if (code == STRATA_OK && st_files_is_main_worktree(s) && st_files_list(s) == STRATA_OK)
+    if (code == STRATA_OK && st_files_is_main_worktree(s))
         code = judge_unlisted(&c, st_buf_str(&changes));
     if (changes.n > 0)
         (void)st_git_ask(&c.git, &c.allowed, "config", "-z", "--get-all", ST_GIT_ALLOWED_SETTING);
@@ -179,8 +188,7 @@ int st_unpublishable_each(strata *s, const char *revisions, st_unpublishable_vis
             path != NULL ? file_reason(&c, item, path) : secret_reason(&c, item, ST_STR(""));
         if (reason != NULL)
             visit(arg, path, reason);
-        if (c.has_failed)
-            code = st_lib_fault(s, &fault);
+        code = c.code;
     }
     st_git_release(&c.git);
     st_file_list_release(&c.list);

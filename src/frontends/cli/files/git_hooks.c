@@ -49,6 +49,11 @@ static bool setup_begin(struct hook_setup *setup)
     return true;
 }
 
+static bool has_guard(struct cli *c)
+{
+    return commit_guard_is_on(st_git_common_file(c->s, COMMIT_GUARD_FILE).text);
+}
+
 static const char *script_of(struct cli *c, const struct git_hook *hook)
 {
     if (strstr(hook->script, "strata_parent") != NULL)
@@ -56,8 +61,7 @@ static const char *script_of(struct cli *c, const struct git_hook *hook)
     if (strstr(hook->script, "$strata") == NULL)
         return hook->script;
 
-    bool guards =
-        hook->guard != NULL && commit_guard_is_on(st_git_common_file(c->s, COMMIT_GUARD_FILE).text);
+    bool guards = hook->guard != NULL && has_guard(c);
     return cli_format(c, "strata=%s\n%s%s", git_program(c), guards ? hook->guard : "",
                       hook->script);
 }
@@ -409,7 +413,7 @@ void git_hooks_install(struct cli *c, enum git_hooks_mode mode)
         if (why != NULL)
             missing = cli_format(c, "%s%s: %s\n", missing, git_hooks[id].name, why);
         if (why != NULL && id == GIT_REFERENCE_TRANSACTION)
-            lacks_guard = commit_guard_is_on(st_git_common_file(c->s, COMMIT_GUARD_FILE).text);
+            lacks_guard = has_guard(c);
         if (why != NULL && id == GIT_PRE_PUSH && mode == GIT_HOOKS_RESTORE)
             cli_warn(c,
                      "%s was not changed: %s. To send records before commits, add to that hook: %s "
