@@ -15,7 +15,9 @@
 enum st_code st_home_repository_guard(const char *root, struct st_fault *fault);
 /* Notes that the repository is the user's own, unless it has the guard already. */
 void st_home_repository_leave(const char *root);
-/* Does one of the two, unless that is done. Neither 0.10.0 nor a plain `share` notes that it has created the
+/* Whether that is noted. */
+bool st_home_repository_is_users(const char *root);
+/* Adds the guard or the note, unless that is done. Neither 0.10.0 nor a plain `share` notes that it has created the
  * repository, so its history decides. Returns whether it has added the guard. */
 bool st_home_repository_settle(const char *root);
 /* Does that if the workspace is shared with `--clients`, and gives a notice of a new guard. */

@@ -49,6 +49,12 @@ void st_home_repository_leave(const char *root)
     (void)st_file_write(st_git_own_file(root, ATTRIBUTES).text, ST_FILE_APPEND, ST_STR(""));
 }
 
+bool st_home_repository_is_users(const char *root)
+{
+    struct st_file_stamp attributes = st_file_stamp_follow(st_git_own_file(root, ATTRIBUTES).text);
+    return attributes.inode != 0 && attributes.size == 0;
+}
+
 static bool has_root_of_share(struct st_git *git)
 {
     ST_AUTO(st_buf_release) struct st_buf said = st_buf_new();

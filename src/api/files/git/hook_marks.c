@@ -71,9 +71,9 @@ static bool marks_are_complete(struct st_git_activity *a)
 }
 
 /* The removal of a file changes its folder, or removes that too. */
-int64_t st_git_removed_by_ns(const struct st_git_activity *a, const char *path)
+int64_t st_path_removed_by_ns(const strata *s, const char *path)
 {
-    struct st_pathname folder = st_path_in(a->s->files->root, "%s", path);
+    struct st_pathname folder = st_path_in(s->files->root, "%s", path);
     int64_t changed_ns = 0;
     while (changed_ns == 0 && st_path_cut_name(folder.text))
         changed_ns = st_file_stamp_follow(folder.text).ctime_ns;
@@ -85,7 +85,7 @@ static bool may_be_cleaned(struct st_git_activity *a, const char *path, int64_t 
                            int64_t until_ns)
 {
     int64_t reset_ns = written_ns(a, ST_GIT_RESET_MARK);
-    if (reset_ns < from_ns || reset_ns > until_ns || st_git_removed_by_ns(a, path) < reset_ns)
+    if (reset_ns < from_ns || reset_ns > until_ns || st_path_removed_by_ns(a->s, path) < reset_ns)
         return false;
 
     for (const struct st_head_move *move = a->moves; move < a->moves + a->move_count; move++) {
@@ -107,10 +107,8 @@ static bool precedes_first_write(struct st_git_activity *a, const char *path, in
     if (may_be_cleaned(a, path, a->last.saved_ns, (int64_t)index.birth_ns))
         return false;
 
-    /* The removal of a file changes its folder. */
-    struct st_pathname folder = st_path_in(a->s->files->root, "%s", path);
-    if (changed_ns == 0 && st_path_cut_name(folder.text))
-        changed_ns = st_file_stamp_follow(folder.text).ctime_ns;
+    if (changed_ns == 0)
+        changed_ns = st_path_removed_by_ns(a->s, path);
 
     bool is_copied_mark = (int64_t)index.birth_ns > st_file_mtime_ns(mark.text);
     return !is_copied_mark && changed_ns != 0 && changed_ns < (int64_t)index.birth_ns;

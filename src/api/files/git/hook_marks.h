@@ -16,6 +16,6 @@ bool st_git_has_marks(const struct st_git_activity *a);
  * 0: Git has not written it since the last update. */
 int64_t st_git_last_write_ns(struct st_git_activity *a, const char *path, int64_t changed_ns);
 /* The latest time at which a missing file can have been removed. */
-int64_t st_git_removed_by_ns(const struct st_git_activity *a, const char *path);
+int64_t st_path_removed_by_ns(const strata *s, const char *path);
 
 #endif

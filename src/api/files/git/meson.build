@@ -3,6 +3,7 @@ library_sources += files(
   'change_copies.c',
   'commit_receipts.c',
   'directory_questions.c',
+  'dotfiles.c',
   'encrypted_paths.c',
   'exclude.c',
   'file_questions.c',

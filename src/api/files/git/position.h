@@ -45,6 +45,8 @@ void st_git_index_copy_renew(strata *s);
 
 /* Whether a Git command has locked the index a moment ago, and so may be writing files. */
 bool st_git_is_at_work(const strata *s);
+/* The same for another repository. */
+bool st_git_has_fresh_lock(const char *git_directory);
 /* Whether a hook of a fetch or a merge runs this update. People stash before a pull, and pop after it. So what Git
  * has taken away gets no notice here, and only its pending item, which the pop ends. */
 bool st_git_is_pulling(const strata *s);

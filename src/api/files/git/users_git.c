@@ -1,6 +1,8 @@
 /* users_git.c - see users_git.h. */
 #include "api/files/git/users_git.h"
 
+#include "api/files/git/dotfiles.h"
+
 #include <inttypes.h>
 
 #define RUNNING_MS_MAX (5 * 60 * 1000)
@@ -18,6 +20,10 @@ static struct st_running_git find(strata *s)
     /* A job or a task's worktree may be gone in a minute, and its edits with it. */
     bool is_lasting = st_files_is_main_worktree(s) && !st_log_is_ephemeral(&s->log);
     f->running_git = is_lasting ? st_git_find_running(f->root) : (struct st_running_git){0};
+
+    struct st_pathname dotfiles = st_dotfiles_top(s);
+    if (is_lasting && f->running_git.command == NULL && dotfiles.text[0] != '\0')
+        f->running_git = st_git_find_running(dotfiles.text);
     f->running_git_seen_ms = st_clock_ms(ST_CLOCK_AWAKE);
     return f->running_git;
 }

@@ -4,6 +4,7 @@ command_tests += {'git-hooks': files('hooks.bats')}
 command_tests += {'git-recurring-texts': files('recurring_texts.bats')}
 command_tests += {'git-stopped': files('stopped_git.bats')}
 command_tests += {'git-running': files('running_git.bats')}
+command_tests += {'git-dotfiles': files('dotfiles.bats')}
 command_tests += {'git-imports': files('imports.bats')}
 command_tests += {'git-backups': files('backups.bats')}
 command_tests += {'git-branches': files('branches.bats')}
