@@ -219,6 +219,23 @@ join_after_web_removes() { # join_after_web_removes PATH...
     hasnt "$(cat a/.git/config)" refs/strata
 }
 
+@test "a merge fetches the records that the service has not brought yet, and reports no conflict" {
+    share_notes
+    run_service_until a grep -q left-to-the-service a/.git/config
+    sed -i s/Monday/Tuesday/ a/notes.md
+    commit a
+    exchange
+    sed -i s/Tuesday/Friday/ b/notes.md
+    publish b origin HEAD:side
+    syncs b
+
+    git -C a fetch -q
+    hasnt "$(git -C a merge --no-edit origin/side 2>&1)" strata:
+    exchange
+    both_read notes.md '- train' '- dentist on Friday' '- plants'
+    nobody_asks
+}
+
 @test "the commits of a file that a shallow clone has shared bring no line back" {
     share_notes
     put web/new.md '- milk' '- stamps'
