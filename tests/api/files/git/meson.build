@@ -48,8 +48,19 @@ git_turns = {
   'full-extended': '--habits mixed --seed 300 --count 20 --with third queue',
   'full-services': '--habits mixed --seed 400 --count 5 --with all',
 }
+git_backups = {
+  'quick': '',
+  'full': '--rounds 500',
+  'full-new-git': '--seed 1 --rounds 500 --new-git',
+}
 
-foreach script, variants : {'git_matrix.py': git_matrices, 'git_histories.py': git_histories, 'git_turns.py': git_turns}
+scripts = {
+  'git_matrix.py': git_matrices,
+  'git_histories.py': git_histories,
+  'git_turns.py': git_turns,
+  'git_backups.py': git_backups,
+}
+foreach script, variants : scripts
   foreach name, options : variants
     test('beside-' + fs.stem(script).replace('_', '-') + '-' + name, files(script), args: options.split(),
       env: cli_env + in_memory, depends: strata, timeout: name.startswith('full') ? 10800 : 900)
