@@ -4,9 +4,6 @@
 #include "api/files/git/hook_marks.h"
 #include "api/files/git/texts.h"
 #include "api/files/list/followed_links.h"
-#include "api/files/saves/showing.h"
-#include "api/files/versions/earlier_texts.h"
-#include "api/files/versions/stored_bytes.h"
 #include "api/internal/home_repository.h"
 #include "base/git/git_layout.h"
 #include "engine/privacy/client_homes.h"
@@ -112,33 +109,14 @@ static bool has_removed(struct repository_walk *walk, const char *place, int64_t
            said.n == 0;
 }
 
-/* The text from before a hold takes nothing away, and neither does a later one that the records have. */
-static int describe_written(struct st_tracked *t, struct st_str file, struct st_file_facts *f)
-{
-    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
-    struct st_shown shown = {0};
-    uint64_t edits = 0;
-    int code = st_tracked_read(t);
-    if (code != STRATA_OK)
-        return code;
-
-    (void)st_tracked_lines_of(t, file, &lines);
-    code = st_tracked_find(t, st_buf_str(&lines), &edits);
-    (void)st_tracked_base(t, &shown);
-    uint64_t own_edits = t->e->file.held ? t->e->file.edits_before_hold : shown.edits;
-    bool is_later = edits > 0 && edits >= own_edits;
-    f->git = (struct st_git_facts){is_later ? ST_GIT_FORWARD : ST_GIT_BACK, .is_unedited = true};
-    return code;
-}
-
-int st_dotfiles_observe(struct st_tracked *t, struct st_str file, struct st_file_facts *f)
+enum st_dotfiles_act st_dotfiles_last_act(const struct st_tracked *t, const struct st_file_facts *f)
 {
     bool is_missing = f->disk == ST_DISK_VANISHED;
     bool is_replaced = f->disk == ST_DISK_CHANGED && t->e->content != 0 &&
                        !st_file_is_same_inode(t->path, &t->e->stamp);
     bool is_explained = f->git.step != ST_GIT_NONE && f->git.is_unedited;
     if (!(is_missing || is_replaced) || is_explained || !st_files_have_links(t->s))
-        return STRATA_OK;
+        return ST_DOTFILES_NONE;
 
     struct st_pathname place = st_place_of(t->s, t->e->path);
     int64_t changed_ns = is_missing ? st_path_removed_by_ns(t->s, t->e->path) : t->stamp.ctime_ns;
@@ -148,16 +126,16 @@ int st_dotfiles_observe(struct st_tracked *t, struct st_str file, struct st_file
         if (is_replayed)
             continue;
         if (st_git_has_fresh_lock(walk.git.dir))
-            return st_tracked_yield_to_git(t);
+            return ST_DOTFILES_AT_WORK;
         if (written_ns(&walk, "index") < changed_ns)
             continue;
 
         if (is_missing && has_removed(&walk, place.text, changed_ns))
-            f->git = (struct st_git_facts){.may_have_removed = true, .was_committed = true};
+            return ST_DOTFILES_REMOVED;
         if (is_replaced && has_written(&walk, place.text, changed_ns))
-            return describe_written(t, file, f);
+            return ST_DOTFILES_WRITTEN;
     }
-    return STRATA_OK;
+    return ST_DOTFILES_NONE;
 }
 
 static bool is_home_under_git(strata *s)

@@ -13,8 +13,16 @@
 /* The top of the nearest repository around the shared folder. "": there is none. */
 struct st_pathname st_dotfiles_top(strata *s);
 
-/* Sets facts->git if that Git has written or removed the file, which was just read. Fails while it is at work. */
-int st_dotfiles_observe(struct st_tracked *t, struct st_str file, struct st_file_facts *facts);
+enum st_dotfiles_act {
+    ST_DOTFILES_NONE,
+    ST_DOTFILES_AT_WORK, /* so it is too early to tell */
+    ST_DOTFILES_WRITTEN,
+    ST_DOTFILES_REMOVED,
+};
+
+/* What that Git has done to a file that was just read. */
+enum st_dotfiles_act st_dotfiles_last_act(const struct st_tracked *t,
+                                          const struct st_file_facts *facts);
 /* `git clean` leaves no trace. So if a whole skill has gone from a home that is under Git, it may be the cause of all
  * that has gone there. */
 void st_dotfiles_observe_cleaning(strata *s, struct st_file_facts *files, size_t count);
