@@ -168,7 +168,8 @@ quote_comments() {
 
 # A fine-grained token cannot read check runs. Those of Actions are also listed as jobs.
 list_checks() {
-    check='[.conclusion // "none", .id, .name, .html_url, if .run_id or .app.slug == "github-actions" then .id else 0 end,
+    check='[.conclusion // "none", .id, .name, .app.slug // "-", .check_suite.id // .run_id // 0, .html_url,
+        if .run_id or .app.slug == "github-actions" then .id else 0 end,
         (["\(.name) has failed: \(.html_url)", .output.title, .output.summary[:2000]] | map(values) | join("\n"))]'
     list_if_allowed checks "commits/$STRATA_COMMIT/check-runs" ".check_runs[] | $check" && return
 
@@ -181,18 +182,32 @@ list_checks() {
     done <"$work/runs"
 }
 
+# A workflow that starts anew for the same commit gets a new check suite, and the old one stays in the list.
+# As in `gh pr checks`, only the newest run counts for each name, workflow and event.
+keep_newest_checks() {
+    : >"$work/workflows"
+    if [ -n "$(cut -f 3 "$work/checks" | sort | uniq -d)" ]; then
+        list_if_allowed workflows actions/runs '.workflow_runs[] | [.check_suite_id, .id, "\(.workflow_id) \(.event)"]' \
+            -f "head_sha=$STRATA_COMMIT" || true
+    fi
+
+    sort -t "$tab" -k 2,2nr "$work/checks" | awk -F "$tab" 'FILENAME != "-" { of_suite[$1] = of_run[$2] = $3; next }
+        !has_later[$3, $4, $4 == "-" ? of_run[$5] : of_suite[$5]]++' "$work/workflows" - | sort -t "$tab" -k 2,2n >"$work/newest"
+}
+
 # Each line of `failures` has the number of a job of Actions, or 0, and what has failed.
 find_failures() {
     : >"$work/unread"
     list_checks
+    keep_newest_checks
     list_if_allowed statuses "commits/$STRATA_COMMIT/status" '.statuses[] | select(.state == "failure" or .state == "error") |
         [0, (["\(.context) has failed:", .description, .target_url] | map(values) | join(" "))]' ||
         echo "the token cannot read commit statuses: give it that permission" >>"$work/unread"
-    grep -aE '^(failure|timed_out)' "$work/checks" | cut -f 5- | cat - "$work/statuses" >"$work/failures"
+    grep -aE '^(failure|timed_out)' "$work/newest" | cut -f 7- | cat - "$work/statuses" >"$work/failures"
 
     # Actions cancels a job at its time limit, but also when a person or a newer run says so. So the task is not blamed.
     sort -t "$tab" -k 2,2nr "$work/checks" | awk -F "$tab" '!has_later[$3]++ && $1 == "cancelled" {
-        print "the CI job " $3 " was cancelled or timed out\nRun it again, or send the task back: " $4 }' >"$work/cancelled"
+        print "the CI job " $3 " was cancelled or timed out\nRun it again, or send the task back: " $6 }' >"$work/cancelled"
 }
 
 # After its last error, a job only cleans up. Each line of its log begins with the time.

@@ -25,6 +25,7 @@ class Repository:
     def __init__(self):
         self.pulls, self.reviews, self.inline_comments, self.comments = [], [], [], []
         self.check_runs, self.statuses = [], []
+        self.workflow_runs = [{"id": 9}]
         self.logs = {}  # by the job
         self.head = ""  # where the branch of a new pull request is
         self.permissions = {"ann": "admin", "bob": "write", "eve": "read", "mal": "none"}
@@ -88,7 +89,7 @@ class Repository:
             f"GET {REPO}/pulls": lambda: page(self.find_pulls(query)),
             f"POST {REPO}/pulls": lambda: self.create_pull(body),
             rf"GET {REPO}/pulls/(\d+)": lambda number: (200, self.pulls[int(number) - 1]),
-            f"GET {REPO}/actions/runs": lambda: page([{"id": 9}], "workflow_runs"),
+            f"GET {REPO}/actions/runs": lambda: page(self.workflow_runs, "workflow_runs"),
             f"GET {REPO}/actions/runs/9/jobs":
                 lambda: page([{**one, "run_id": 9, "app": None, "output": None} for one in self.check_runs], "jobs"),
             rf"GET {REPO}/pulls/\d+/reviews": lambda: page(self.reviews),

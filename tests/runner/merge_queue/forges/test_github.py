@@ -177,6 +177,19 @@ class Script(unittest.TestCase):
         self.assertIn("job 8 was cancelled", notice)
         self.assertNotIn("job 9", notice)
 
+    def test_only_the_newest_run_of_a_check_counts(self):
+        def run_in_suite(number, conclusion):
+            return {**check_run(number, conclusion), "name": "test", "check_suite": {"id": 100 + number}}
+
+        self.repo.add_pull(BRANCH)
+        for old, new, workflow, event, fails in [
+                ("failure", "success", 1, "push", False), ("failure", None, 1, "push", False), ("success", "failure", 1, "push", True),
+                ("failure", "success", 2, "push", True), ("failure", "success", 1, "pull_request", True)]:
+            self.repo.check_runs = [run_in_suite(9, old), run_in_suite(10, new)]
+            self.repo.workflow_runs = [{"id": 1, "check_suite_id": 109, "workflow_id": 1, "event": "push"},
+                                       {"id": 2, "check_suite_id": 110, "workflow_id": workflow, "event": event}]
+            self.assertEqual(self.call().startswith("changes"), fails, (old, new, workflow, event))
+
     def test_a_token_that_cannot_read_checks_is_a_notice_and_actions_still_count(self):
         self.repo.add_pull(BRANCH)
         self.limit("/commits/" + COMMIT + "/", 403, {"message": "Resource not accessible by personal access token"})
