@@ -24,6 +24,30 @@ static int list_prerequisites(strata *s, const char *id, char entity[ST_NUMBERED
     return code;
 }
 
+/* Two remotes are two repositories. A local branch is of the same one as a remote's if they share commits. */
+static int lands_elsewhere(strata *s, struct hand_in *h, const char *task, bool *is_elsewhere)
+{
+    char entity[STRATA_TASK_SIZE + 1];
+    snprintf(entity, sizeof entity, "#%s", task);
+    struct hand_in other = {.entity = entity};
+    int code = st_hand_in_read(s, &other);
+    *is_elsewhere = false;
+    if (code != STRATA_OK || other.target[0] == '\0' || strcmp(other.target, h->target) == 0)
+        return code;
+
+    struct st_git *git = &h->tree.git;
+    if (st_git_target_find(git, other.target, &other.place) != ST_OK)
+        return code;
+
+    char base[ST_OBJECT_ID_SIZE];
+    bool are_remote = h->place.remote[0] != '\0' && other.place.remote[0] != '\0';
+    if (are_remote && strcmp(h->place.remote, other.place.remote) != 0)
+        *is_elsewhere = true;
+    else if (st_git_has_commit(git, other.place.ref))
+        *is_elsewhere = !st_git_merge_base(git, h->place.ref, other.place.ref, base);
+    return code;
+}
+
 int st_find_lost_prerequisite(strata *s, const char *id, struct st_map *seen,
                               struct st_lost_prerequisite *lost)
 {
@@ -52,10 +76,15 @@ int st_find_lost_prerequisite(strata *s, const char *id, struct st_map *seen,
         if (code != STRATA_OK || !h.in_git || h.target[0] == '\0')
             return code;
 
+        bool is_elsewhere;
         strata_range range = {.size = sizeof range};
-        code = strata_task_range(s, name, 0, &range);
+        code = lands_elsewhere(s, &h, name, &is_elsewhere);
+        if (code == STRATA_OK)
+            code = strata_task_range(s, name, 0, &range);
         if (code != STRATA_OK)
             return code;
+        if (is_elsewhere)
+            continue;
 
         /* The tasks in between are likely to have altered the change of an indirect one. */
         enum st_range_fate fate = st_range_fate(&h, &range);

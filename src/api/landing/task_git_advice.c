@@ -182,6 +182,14 @@ static bool has_left_target(strata *s, struct st_git_tree *t, const char *target
     return true;
 }
 
+static bool is_of_other_repository(struct st_git_tree *t, const char *target,
+                                   const strata_commit *commit)
+{
+    char base[ST_OBJECT_ID_SIZE];
+    return st_git_has_commit(&t->git, target) &&
+           !st_git_merge_base(&t->git, commit->id, target, base);
+}
+
 /* An agent must not merge what comes with the target, nor the work that it reviews. Nobody goes on with
  * work that waits to land or was cancelled, and a merge of it into the target would pass no check. */
 static void drop_needless_merges(strata *s, struct st_git_tree *t, const char *target,
@@ -195,6 +203,9 @@ static void drop_needless_merges(strata *s, struct st_git_tree *t, const char *t
         bool is_own = strcmp(list[i].id, d->commit) == 0;
         bool is_lacking =
             list[i].fetched ? !st_git_is_ancestor(&t->git, list[i].id, target) : is_own;
+        if (is_lacking && !is_own && is_of_other_repository(t, target, &list[i]))
+            continue;
+
         bool is_for_landed = !is_own || d->task.finished;
         if (is_lacking && !(is_for_landed && has_left_target(s, t, target, &list[i])))
             list[kept++] = list[i];
