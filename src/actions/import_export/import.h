@@ -134,6 +134,7 @@ struct import_step {
     const char *title;
     struct st_str text;         /* its data */
     struct st_str headings;     /* those above it, from the outermost, one on a line */
+    struct st_str channel;      /* empty: none */
     const char *const *depends; /* keys */
     size_t depends_count;
     int priority;       /* or STRATA_PRIORITY_NONE */

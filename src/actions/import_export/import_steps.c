@@ -44,6 +44,7 @@ int import_add_step(struct import *im, const struct import_step *step)
         .title = import_keep(im, st_str_of(step->title)),
         .state = step->person != NULL ? "held" : NULL,
         .priority = step->priority,
+        .channel = step->channel.n > 0 ? import_keep(im, step->channel) : NULL,
         .data = step->text.n > 0 ? import_keep(im, step->text) : NULL,
         .data_size = step->text.n,
         .links = links,

@@ -73,7 +73,7 @@ static void read_task(struct import *im, json_t *task, const struct st_map *ids)
 {
     const char *id = out_json_get(task, "id");
     const json_t *needs = json_object_get(task, "needs");
-    check_members(im, task, id, "id title needs person priority files lines headings text");
+    check_members(im, task, id, "id title needs person priority channel files lines headings text");
     const json_t *priority = json_object_get(task, "priority");
     if (priority != NULL && !json_is_null(priority) && proposal_priority(priority) < 0)
         import_fail(im, STRATA_INVALID, "`priority` of %.60s must be a number from 0 to 4", id);
@@ -101,6 +101,7 @@ static void read_task(struct import *im, json_t *task, const struct st_map *ids)
         .depends = depends,
         .depends_count = count,
         .priority = proposal_priority(priority),
+        .channel = read_text(im, task, id, "channel"),
         .person = read_person(json_object_get(task, "person")),
     };
     if (im->code == STRATA_OK)

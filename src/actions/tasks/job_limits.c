@@ -6,6 +6,7 @@
 #include "actions/tasks/partial_work.h"
 #include "actions/tasks/task_params.h"
 #include "api/internal/held_tasks.h"
+#include "engine/causal/task.h"
 #include "engine/core/stored_phrases.h"
 
 bool job_is_caller(const struct action_call *call)
@@ -79,6 +80,14 @@ int job_record_partial(struct action_call *call, struct st_str result)
     return partial_work_record(call->s, job.task, job.began_ms, result);
 }
 
+static bool names_channel(const strata_task_new *task)
+{
+    for (size_t i = 0; i < task->value_count; i++)
+        if (strcmp(task->values[i].name, "channel") == 0)
+            return true;
+    return task->channel != NULL;
+}
+
 int job_add_task(struct action_call *call, const strata_task_new *task, char id[STRATA_TASK_SIZE],
                  bool *existed)
 {
@@ -87,9 +96,18 @@ int job_add_task(struct action_call *call, const strata_task_new *task, char id[
     if (!job_of_caller(call->s, call->caller.agent, &job))
         return strata_task_add(call->s, task, flags, id, existed);
 
+    /* The channel has the project's rules. */
+    strata_task_new added = *task;
+    strata_task own;
+    int code = strata_task_get(call->s, job.task, &own);
+    if (code != STRATA_OK)
+        return code;
+    if (!names_channel(task) && strcmp(own.channel, ST_CHANNEL_DEFAULT) != 0)
+        added.channel = action_format(call, "%s", own.channel);
+
     bool is_held = job_additions_are_held(call->s, call->caller.agent);
-    int code =
-        st_task_add_asking(call->s, task, flags, is_held ? ST_PHRASE_ADDED : NULL, id, existed);
+    code =
+        st_task_add_asking(call->s, &added, flags, is_held ? ST_PHRASE_ADDED : NULL, id, existed);
     if (code != STRATA_OK || *existed)
         return code;
 

@@ -188,6 +188,10 @@ static void prepare(struct task_import *m, struct merged_task *t)
     for (enum st_merge_field f = ST_MERGE_PRIORITY; f < ST_MERGE_VALUES; f++)
         if (merge->by_model && !t->is_planned && merge->theirs.values[f].n == 0)
             merge->base.hashes[f] = 0;
+
+    /* If a model forgets the channel, the task must not lose its rules. */
+    if (merge->by_model && merge->theirs.values[ST_MERGE_CHANNEL].n == 0)
+        merge->base.hashes[ST_MERGE_CHANNEL] = 0;
 }
 
 /* --- states that the file must not change ----------------------------------------------------- */

@@ -87,6 +87,28 @@ void planning_read_plan(struct planning *g, const char *subject)
 
 /* --- what the workspace knows ----------------------------------------------------------------- */
 
+/* A model must not exempt a task from the rules, so it is not offered such a channel. */
+static int note_channel(void *plan, const char *name, const char *task,
+                        const strata_landing_settings *settings)
+{
+    (void)task;
+    struct plan *p = plan;
+    const strata_landing_rule *rule = &settings->rule;
+    bool is_project = rule->lands || rule->checks || settings->folder[0] != '\0';
+    bool exempts = strcmp(rule->target, "none") == 0 || strcmp(rule->check, "none") == 0;
+    if (name[0] == '\0' || !is_project || exempts)
+        return STRATA_OK;
+
+    struct plan_channel *channel = plan_take(p, 1, sizeof *channel);
+    *channel = (struct plan_channel){.name = plan_format(p, "%s", name),
+                                     .folder = plan_format(p, "%s", settings->folder),
+                                     .target = plan_format(p, "%s", rule->target),
+                                     .check = plan_format(p, "%s", rule->check),
+                                     .next = p->channels};
+    p->channels = channel;
+    return STRATA_OK;
+}
+
 int planning_read_rules(struct planning *g)
 {
     struct plan *p = &g->plan;
@@ -98,7 +120,8 @@ int planning_read_rules(struct planning *g)
     p->check = plan_format(p, "%s", settings.rule.check);
     p->guard = plan_format(p, "%s", settings.guard);
     p->guard_existing = plan_format(p, "%s", settings.guard_existing);
-    return 0;
+    code = strata_landing_settings_each(g->c->s, note_channel, p);
+    return code == STRATA_OK ? 0 : cli_fail(g->c, code);
 }
 
 /* The name is that which `strata import` gives the plan: within the worktree, the path from its top. */

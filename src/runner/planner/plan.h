@@ -3,7 +3,7 @@
  *
  * The model is not trusted. It gets the plan with numbered lines, and answers with numbers. So it
  * cannot reword a line, and a line that it drops is noticed. Its own words are only titles, names of
- * files and reasons, and none of them is ever read as a rule or a command.
+ * files and reasons, and none of them is ever read as a rule or a command. It may choose among the user's channels.
  *
  *   plan_text.c         decodes the plan, and cuts it into lines
  *   plan_earlier.c      finds the tasks of an earlier version of the plan, by the rules of plan_identity.c
@@ -114,8 +114,9 @@ struct plan_task {
     const char *id;  /* in the answer */
     const char *key; /* in the proposal */
     const char *title;
-    const char *person; /* what an operator must decide first; NULL: nothing */
-    int priority;       /* that the model has read; or STRATA_PRIORITY_NONE */
+    const char *person;  /* what an operator must decide first; NULL: nothing */
+    const char *channel; /* one of plan.channels; NULL: none */
+    int priority;        /* that the model has read; or STRATA_PRIORITY_NONE */
     const char **files;
     size_t file_count;
     struct plan_task **needs;
@@ -130,6 +131,12 @@ struct plan_task {
     size_t number;             /* its place in plan.order, from 1 */
     size_t step;               /* from 1; one more than that of what it needs. 0: it is kept. */
     struct plan_task *longest; /* the need with the highest step; or NULL */
+};
+
+/* A channel with landing rules of its own, and so a project of the repository. "": the part is not set. */
+struct plan_channel {
+    const char *name, *folder, *target, *check;
+    struct plan_channel *next;
 };
 
 /* Two tasks that may run at the same time, and change the same file. */
@@ -149,6 +156,7 @@ struct plan {
 
     /* For the prompts. Each may be NULL, and the last three have an entry on each line. */
     const char *check, *guard, *guard_existing, *design_files;
+    struct plan_channel *channels;
 
     /* From plan_find_earlier(). */
     const char

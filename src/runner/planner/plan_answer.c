@@ -3,7 +3,7 @@
  *
  *     {"common": LINES,
  *      "tasks": [{"id": ID, "title": TEXT, "lines": LINES, "needs": [ID], "files": [TEXT],
- *                 "person": false or TEXT, "priority": 0 to 4}],
+ *                 "person": false or TEXT, "priority": 0 to 4, "channel": NAME}],
  *      "left_out": [{"lines": LINES, "why": TEXT}]}
  *
  * LINES is a text such as "3-9, 12". Words and a fence may stand around the object. No other member
@@ -232,13 +232,52 @@ static const char *read_person(struct plan *p, const json_t *value, const char *
     return json_is_true(value) ? PROPOSAL_ANY_DECISION : read_words(p, value, name, "person");
 }
 
+static bool has_all_files(const struct plan_channel *channel, const struct plan_task *task)
+{
+    for (size_t i = 0; i < task->file_count; i++) {
+        struct st_str path = st_str_of(task->files[i]);
+        if (!st_take_text(&path, channel->folder) || !st_take_text(&path, "/"))
+            return false;
+    }
+    return task->file_count > 0;
+}
+
+/* NULL: no channel's folder has all files of the task, or several have. */
+static const char *channel_of_files(const struct plan *p, const struct plan_task *task)
+{
+    const char *found = NULL;
+    for (const struct plan_channel *c = p->channels; c != NULL; c = c->next) {
+        if (!has_all_files(c, task))
+            continue;
+        if (found != NULL)
+            return NULL;
+        found = c->name;
+    }
+    return found;
+}
+
+/* A channel that the user has not set up would take the task out of the rules. */
+static const char *read_channel(struct plan *p, const struct plan_task *task, const json_t *value)
+{
+    if (p->channels == NULL || json_string_length(value) == 0)
+        return channel_of_files(p, task);
+
+    for (const struct plan_channel *c = p->channels; c != NULL; c = c->next)
+        if (strcmp(c->name, json_string_value(value)) == 0)
+            return c->name;
+
+    plan_fault(p, "%s has the channel `%.40s`, which is not in the list of channels",
+               task->part.name, json_string_value(value));
+    return NULL;
+}
+
 static void read_task(struct plan *p, struct plan_task *task, json_t *object)
 {
     const char *name = plan_format(p, "entry %td of `tasks`", task - p->tasks + 1);
     task->id = read_words(p, json_object_get(object, "id"), name, "id");
     if (task->id[0] != '\0')
         name = plan_format(p, "task `%s`", task->id);
-    check_members(p, object, name, "id title lines needs files person priority");
+    check_members(p, object, name, "id title lines needs files person priority channel");
 
     task->part = (struct plan_part){.use = PLAN_IN_TASK, .name = name};
     task->title = read_words(p, json_object_get(object, "title"), name, "title");
@@ -254,6 +293,7 @@ static void read_task(struct plan *p, struct plan_task *task, json_t *object)
         (void)st_take_text(&path, "./");
         task->files[i] = path.p;
     }
+    task->channel = read_channel(p, task, json_object_get(object, "channel"));
 }
 
 enum { SCOPE_ID, SCOPE_TITLE, SCOPE_UNNUMBERED, SCOPE_NEEDS /* plus the index of a task */ };

@@ -107,11 +107,11 @@ static json_t *task_json(struct plan *p, const struct plan_task *task, struct ta
         files = out_json_append(files, json_string(task->files[i]));
 
     json_t *person = task->person != NULL ? json_string(task->person) : json_false();
-    return json_pack("{s:s,s:s,s:o,s:o,s:o*,s:o,s:s,s:o,s:o}", "id", task->key, "title",
-                     task->title, "needs", needs, "person", person, "priority",
-                     priority != STRATA_PRIORITY_NONE ? json_integer(priority) : NULL, "files",
-                     files, "lines", plan_ranges(p, &task->part), "headings", place.headings,
-                     "text", text_of(p, &task->part));
+    return json_pack("{s:s,s:s,s:o,s:o,s:s*,s:o*,s:o,s:s,s:o,s:o}", "id", task->key, "title",
+                     task->title, "needs", needs, "person", person, "channel", task->channel,
+                     "priority", priority != STRATA_PRIORITY_NONE ? json_integer(priority) : NULL,
+                     "files", files, "lines", plan_ranges(p, &task->part), "headings",
+                     place.headings, "text", text_of(p, &task->part));
 }
 
 /* The model did not know of a task that has begun since the prompt, and has given its lines to others. */

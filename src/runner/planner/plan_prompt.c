@@ -168,6 +168,29 @@ static void add_rules(const struct plan *p, struct st_buf *out)
              p->guard_existing);
 }
 
+static void add_channels(const struct plan *p, struct st_buf *out)
+{
+    if (p->channels == NULL)
+        return;
+
+    st_buf_add_text(
+        out, "# Channels\n\n"
+             "Each of these channels has the rules of one project. If a task belongs to one, "
+             "give it the further member `channel`, with that name. Only that project is "
+             "checked, so keep the work on different projects in different tasks.\n\n");
+    for (const struct plan_channel *c = p->channels; c != NULL; c = c->next) {
+        st_buf_printf(out, "- `%s`", c->name);
+        if (c->folder[0] != '\0')
+            st_buf_printf(out, "; folder: %s", c->folder);
+        if (c->target[0] != '\0')
+            st_buf_printf(out, "; merged into: %s", c->target);
+        if (c->check[0] != '\0')
+            st_buf_printf(out, "; check: %s", out_excerpt(c->check).text);
+        st_buf_add_char(out, '\n');
+    }
+    st_buf_add_char(out, '\n');
+}
+
 const char *plan_prompt_for_idea(struct plan *p, const char *idea)
 {
     struct st_buf out = st_buf_new();
@@ -210,6 +233,7 @@ const char *plan_prompt_for_tasks(struct plan *p)
     st_buf_add_text(&out, how_to_split);
     st_buf_add_text(&out, how_to_order);
     add_rules(p, &out);
+    add_channels(p, &out);
     add_earlier(p, &out);
     st_buf_add_text(&out, before_plan);
     if (!st_text_starts(st_str_of(p->name), PLAN_OF_INPUT))

@@ -99,6 +99,8 @@ static void show_task(struct plan *p, const struct plan_task *task)
             outcome->id[0] != '\0' ? "" : "new, ", import_stage_words(outcome->stage));
     if (outcome->priority != ST_PRIORITY_DEFAULT)
         printf(", P%d", outcome->priority);
+    if (outcome->channel != NULL)
+        say_put(stdout, ", channel %s", outcome->channel);
     printf("; %s", lines_of(p, &task->part));
     show_waits(p, task);
     puts(")");
