@@ -1,7 +1,8 @@
 /*
  * run_waits.h - why a run waits, as its leader has stored that: a usage limit, or another "not now".
  *
- * Each attribute of ST_USAGE_LIMIT_ENTITY is NAME@COPY. Its value has up to three lines:
+ * Each attribute of ST_USAGE_LIMIT_ENTITY is NAME@COPY, or NAME/ACCOUNT@COPY with a short checksum of
+ * the account. Its value has up to three lines:
  *
  *     ENDS_MS     when a job tries again
  *     SINCE_MS    the beginning of a wait that names no end; 0: it names one

@@ -2,6 +2,7 @@
 #include "api/coordination/spending.h"
 
 #include "api/coordination/operations.h"
+#include "api/internal/budget_left.h"
 #include "base/pure/date.h"
 
 struct st_command st_spend_command(strata *s, const strata_op_request *r, const char *task)
@@ -120,7 +121,7 @@ static int look(struct spend_check *x, const struct st_command *c, struct st_bud
     return st_lib_ledger_end(x->s, got);
 }
 
-int st_spend_check(strata *s, struct st_command c, struct st_budget *out)
+static int check(strata *s, struct st_command c, struct st_budget *out, struct st_budget_left *left)
 {
     struct spend_check x = {.s = s};
     int code = look(&x, &c, out);
@@ -128,7 +129,13 @@ int st_spend_check(strata *s, struct st_command c, struct st_budget *out)
         code = st_request_submit(s, &x.lapses);
         code = code == STRATA_OK ? look(&x, &c, out) : code;
     }
+    *left = (struct st_budget_left){x.room.left, x.room.unspent};
     return code == STRATA_OK ? refusal(s, out, &x.room) : code;
+}
+
+int st_spend_check(strata *s, struct st_command c, struct st_budget *out)
+{
+    return check(s, c, out, &(struct st_budget_left){0});
 }
 
 int st_spend_refused(strata *s, struct st_command c, enum st_verdict verdict)
@@ -150,12 +157,19 @@ int st_spend_refused(strata *s, struct st_command c, enum st_verdict verdict)
 int strata_budget_check(strata *s, const char *budget, uint64_t amount, const char *task)
 {
     ST_ENTER(s);
+    return st_budget_check(s, budget, amount, task, &(struct st_budget_left){0});
+}
+
+int st_budget_check(strata *s, const char *budget, uint64_t amount, const char *task,
+                    struct st_budget_left *left)
+{
+    ST_ENTER(s);
     const strata_op_request r = {.budget = budget, .amount = amount};
     struct st_budget b;
     int code = st_lib_ledger_open_for(s, "budget's name", budget);
     if (code == STRATA_OK)
         code = st_lib_confirm(s);
-    return code == STRATA_OK ? st_spend_check(s, st_spend_command(s, &r, task), &b) : code;
+    return code == STRATA_OK ? check(s, st_spend_command(s, &r, task), &b, left) : code;
 }
 
 /* --- settling --------------------------------------------------------------------------------- */

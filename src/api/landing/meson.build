@@ -27,5 +27,6 @@ library_sources += files(
   'undo_record.c',
   'undo_survey.c',
   'undo_work.c',
+  'unplaced_task.c',
   'work_elsewhere.c',
 )

@@ -466,6 +466,7 @@ static int run_planning(struct planning *g)
     if (cli_refuse_program(c, budget.command, child_check(cli_host(c), budget.command)) != 0)
         return c->status;
 
+    budget.client = g->client.client;
     g->client.budget = work_budget_of(cli_host(c), &budget);
     status = split(g);
     if (status == 0 && g->is_up_to_date)

@@ -199,6 +199,7 @@ static bool has_stopped_at_call(const json_t *result)
 static void read_result(struct headless_result *r, const json_t *event)
 {
     read_denials(r, json_object_get(event, "permission_denials"));
+    r->is_at_spending_limit = out_json_has(event, "subtype", "error_max_budget_usd");
     if (!json_is_true(json_object_get(event, "is_error"))) {
         headless_result_succeed(r);
         headless_result_set_answer(r, json_object_get(event, "result"));
@@ -327,6 +328,14 @@ const struct client client_claude = {
     .add_reading_options = add_reading_options,
     /* After its result, it would wait ten minutes for a server that its agent has left running. */
     .default_setting = "CLAUDE_CODE_DISABLE_BACKGROUND_TASKS=1",
+    .limit_option = "--max-budget-usd",
+    .account = {
+        .variables = "CLAUDE_CONFIG_DIR CLAUDE_CODE_OAUTH_TOKEN ANTHROPIC_API_KEY ANTHROPIC_AUTH_TOKEN "
+            "ANTHROPIC_BASE_URL CLAUDE_CODE_USE_BEDROCK CLAUDE_CODE_USE_VERTEX CLAUDE_CODE_USE_FOUNDRY "
+            "AWS_PROFILE ANTHROPIC_VERTEX_PROJECT_ID",
+        .file = ".claude.json",
+        .members = "oauthAccount.accountUuid oauthAccount.organizationUuid",
+    },
     .confined = {
         .option = "--dangerously-skip-permissions",
         .rivals = "--permission-mode",

@@ -62,6 +62,13 @@ struct client {
                                 const struct headless_request *request);
     const char *sandbox_options; /* those that `rules` has too, with spaces between; may be NULL */
     const char *default_setting; /* NAME=VALUE, unless the user has set NAME; may be NULL */
+    const char *limit_option;    /* takes the dollars at which it stops itself; may be NULL */
+    /* What tells its accounts apart. The lists have spaces between their words. */
+    struct {
+        const char *variables;
+        const char *file;    /* of JSON, below `directory`; may be NULL */
+        const char *members; /* of that file, as in a.b */
+    } account;
     /* Under the rule --confine. The lists have spaces between their words; for the forms of paths, see
      * runner/worktrees/sandbox_view.c. All else that the client writes to the home is gone when it ends. */
     struct {
@@ -103,5 +110,8 @@ const struct client *client_named(const char *name);
 const struct client_part *client_part_at(size_t index);
 /* One of the `agent_variables` that is set, or NULL. */
 const char *client_agent_variable(void);
+/* A checksum of all that chooses the account of the client with these arguments. 0: nothing does. A
+ * user's own command (NULL) may start any client, so those of all clients count. */
+uint64_t client_account(const struct client *client, const char *const *arguments);
 
 #endif

@@ -445,6 +445,11 @@ const struct client client_codex = {
     },
     .sandbox_options = "--sandbox",
     .add_options = add_options,
+    .account = {
+        .variables = "CODEX_HOME CODEX_API_KEY OPENAI_API_KEY OPENAI_BASE_URL",
+        .file = "auth.json",
+        .members = "tokens.account_id OPENAI_API_KEY",
+    },
     .add_reading_options = add_reading_options,
     .confined = {
         .option = "--dangerously-bypass-approvals-and-sandbox",

@@ -193,6 +193,7 @@ const struct client client_copilot = {
     },
     .sandbox_options = "--sandbox --no-sandbox",
     .add_options = add_options,
+    .account.variables = "COPILOT_HOME COPILOT_GITHUB_TOKEN GH_TOKEN GITHUB_TOKEN COPILOT_PROVIDER_API_KEY",
     .add_reading_options = add_reading_options,
     .confined = {
         .option = "--allow-all",

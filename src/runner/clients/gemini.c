@@ -193,6 +193,11 @@ const struct client client_gemini = {
     },
     .sandbox_options = "--sandbox --no-sandbox",
     .add_options = add_options,
+    .account = {
+        .variables = "GEMINI_CLI_HOME GEMINI_API_KEY GOOGLE_API_KEY GOOGLE_CLOUD_PROJECT",
+        .file = ".gemini/google_accounts.json",
+        .members = "active",
+    },
     .confined = {
         .option = "--yolo",
         .rivals = "-y --approval-mode",

@@ -184,27 +184,58 @@ bool headless_client_reports(const struct client *client, enum cost_measure meas
     return false;
 }
 
-/* How many words at `at` choose a model. All clients spell that in the same way. */
-static size_t count_model_words(const char *const *at)
+/* How many words at `at` are this option with its value: 0, 1 or 2. */
+static size_t count_words(const char *const *at, const char *option)
 {
     struct st_str word = st_str_of(at[0]);
-    if (st_take_text(&word, "--model="))
+    if (!st_take_text(&word, option))
+        return 0;
+    if (st_take_text(&word, "="))
         return 1;
-
-    bool is_option = strcmp(at[0], "--model") == 0 || strcmp(at[0], "-m") == 0;
-    return is_option && at[1] != NULL ? 2 : 0;
+    return word.n == 0 && at[1] != NULL ? 2 : 0;
 }
 
-/* Some clients refuse a second model. */
+uint64_t headless_own_limit(const struct client *client, const char *const *arguments)
+{
+    uint64_t limit = STRATA_AMOUNT_NONE;
+    for (const char *const *at = arguments; *at != NULL; at++) {
+        size_t count = count_words(at, client->limit_option);
+        if (count == 0)
+            continue;
+
+        double dollars = strtod(count == 1 ? strchr(*at, '=') + 1 : at[1], NULL);
+        double amount = dollars * STRATA_AMOUNT_ONE + 0.5;
+        if (amount >= 1 && amount <= STRATA_AMOUNT_MAX)
+            limit = (uint64_t)amount;
+    }
+    return limit;
+}
+
+/* All clients spell the choice of a model in the same way. */
+static size_t count_replaced_words(const char *const *at, const struct headless_request *request)
+{
+    size_t count = 0;
+    if (request->model != NULL)
+        count += count_words(at, "--model") + count_words(at, "-m");
+    if (request->dollars_max != 0)
+        count += count_words(at, request->client->limit_option);
+    return count;
+}
+
+/* Some clients refuse an option that comes twice. */
 static void add_arguments(struct headless_words *argv, const struct headless_request *request)
 {
     if (request->model != NULL) {
         headless_add(argv, "--model");
         headless_add(argv, request->model);
     }
+    if (request->dollars_max != 0) {
+        headless_add(argv, request->client->limit_option);
+        headless_add(argv, strata_amount_text(request->dollars_max).text);
+    }
 
     for (const char *const *at = request->arguments; *at != NULL;) {
-        size_t replaced = request->model != NULL ? count_model_words(at) : 0;
+        size_t replaced = count_replaced_words(at, request);
         if (replaced > 0) {
             at += replaced;
             continue;

@@ -11,6 +11,8 @@ struct client;
 const struct client *headless_client_named(const char *name);
 /* Whether the client prints its cost in this measure. Of NULL, nothing is known. */
 bool headless_client_reports(const struct client *client, enum cost_measure measure);
+/* The amount of dollars at which the user's arguments stop the client. STRATA_AMOUNT_NONE: they name none. */
+uint64_t headless_own_limit(const struct client *client, const char *const *arguments);
 
 /* All strings are borrowed. */
 struct headless_request {
@@ -23,6 +25,7 @@ struct headless_request {
     bool only_reads;              /* it may change nothing; the client has add_reading_options */
     const char *state_dir;        /* Strata's, which a sandbox has to leave writable */
     const char *model;            /* replaces the one among the arguments; NULL: none */
+    uint64_t dollars_max;         /* an amount; replaces the limit among the arguments; 0: none */
     const char *const *arguments; /* the person's, ended by NULL; or the whole command */
 };
 

@@ -27,6 +27,7 @@ struct headless_result {
     uint64_t limit_ends_ms; /* on the wall clock; 0: it named no time, or one in the past */
     size_t answer_size_max; /* of a longer answer, one byte more is kept; the caller may raise it */
     struct headless_denials denials;
+    bool is_at_spending_limit; /* it has failed because of its limit_option */
     /* These four are always up to date. */
     bool has_ended;
     bool is_finished;        /* its last event has ended its turn */

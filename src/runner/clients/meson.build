@@ -1,6 +1,7 @@
 program_sources += files(
   'agent_costs.c',
   'claude.c',
+  'client_account.c',
   'client_settings.c',
   'client_table.c',
   'codex.c',

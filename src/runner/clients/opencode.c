@@ -177,6 +177,7 @@ const struct client client_opencode = {
         .timeout_s = CLIENT_LONG_HOOK_S, /* it waits for a plugin without a limit */
     },
     .add_options = add_options,
+    .account.variables = "XDG_DATA_HOME OPENCODE_CONFIG ANTHROPIC_API_KEY OPENAI_API_KEY OPENROUTER_API_KEY",
     .confined = {
         .option = "--auto",
         .folder = "$XDG_CONFIG_HOME/opencode",

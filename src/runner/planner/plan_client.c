@@ -33,6 +33,7 @@ struct headless_command plan_command(struct host *h, const struct plan_client *c
     struct headless_request request = {.client = client->client,
                                        .directory = here,
                                        .only_reads = true,
+                                       .dollars_max = client->budget.dollars_max,
                                        .arguments = client->arguments};
     return headless_command_make(&request);
 }
@@ -50,6 +51,11 @@ static int begin_spend(struct host *h, struct plan_client *client)
                           "planning may cost %s, but an operator must approve any amount above %s",
                           strata_amount_text(b->amount).text,
                           strata_amount_text(b->ask_above).text);
+
+    /* Running agents need their shares too. */
+    strata_task_totals totals;
+    bool is_alone = strata_task_totals_get(h->s, &totals) == STRATA_OK && totals.claimed == 0;
+    work_budget_divide(b, client->arguments, is_alone ? 1 : 2);
 
     /* No two processes read the same nanosecond, so each spend has a new key. */
     code = work_budget_begin(b, NULL, (uint64_t)st_clock_ns(ST_CLOCK_WALL));
@@ -178,6 +184,9 @@ static int judge_end(struct host *h, const struct start *s)
     if (s->result.cause == CAUSE_USAGE_LIMIT)
         return host_error(h, STRATA_UNAVAILABLE, NOTHING_ADDED "plan later, or with another client",
                           "%s is at its usage limit: %s", name, s->result.error);
+    if (s->result.is_at_spending_limit && s->client->budget.dollars_max != 0)
+        return host_error(h, STRATA_DENIED, NOTHING_ADDED "raise the budget's limit, or --up-to",
+                          "%s has spent its share of the budget before it could answer", name);
     if (process->status != 0 || s->result.failed)
         return host_error(h, STRATA_IO,
                           NOTHING_ADDED "see whether it works by itself, and is logged in; "

@@ -310,6 +310,9 @@ static bool is_excused(struct verdict_turn *t, bool failed)
         give_back(t, REASON_DISMISSED, JOB_CALLED_OFF);
     } else if (failed && t->event->awaits_recovery) {
         give_back(t, REASON_RECOVERY, JOB_CALLED_OFF);
+    } else if (v->command.has_used_share) {
+        v->outcome.lost_claim = true; /* a share may be too small for any progress */
+        give_back(t, REASON_SHARE, JOB_CALLED_OFF);
     } else if (verdict_is_not_now(&v->command) && can_heed(v)) {
         give_back_for(t, v->command.cause);
     }

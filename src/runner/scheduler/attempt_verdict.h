@@ -38,6 +38,7 @@ struct job_outcome {
     enum job_cause cause; /* of JOB_NOT_NOW; CAUSE_NONE: the command has only exited with 75 */
     bool lost_claim;      /* during the attempt, as when the agent has released the task */
     bool was_quick;       /* it failed by itself, before it could have done much */
+    bool awaits_budget;   /* of JOB_NOTHING: other attempts have set the money aside */
     bool has_stepped;     /* the model has answered; the job adds this to the verdict */
 };
 
@@ -74,7 +75,8 @@ struct verdict_command {
     bool could_not_start, timed_out;
     /* What the client has printed. */
     bool client_failed, client_said_why;
-    bool was_denied; /* a command that its agent wanted to run */
+    bool was_denied;     /* a command that its agent wanted to run */
+    bool has_used_share; /* it has stopped itself at its share of the budget */
 };
 
 enum verdict_event_kind {
@@ -133,6 +135,7 @@ enum verdict_reason {
     REASON_CREDIT,
     REASON_DISK,
     REASON_STALE_LOGIN,
+    REASON_SHARE,
 };
 
 enum verdict_scene {

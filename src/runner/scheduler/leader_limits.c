@@ -4,8 +4,8 @@
  *
  * Each "not now" that can pass by itself counts as a usage limit, such as an overloaded service.
  *
- * The end of a usage limit is a fact. So it binds all leaders of that name on this copy, and outlasts
- * them. The fact stays until one job, the probe, has got through.
+ * The end of a usage limit is a fact. So it binds all leaders of that name and account on this copy, and
+ * outlasts them. The fact stays until one job, the probe, has got through.
  *
  * `strata pause` is no brake, because the workspace itself gives out no task then. It is only shown.
  */

@@ -5,6 +5,7 @@
 #include "api/internal/landing_exceptions.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/process_link.h"
+#include "runner/clients/client.h"
 #include "runner/scheduler/unused_worktrees.h"
 
 #include <signal.h>
@@ -348,8 +349,14 @@ static struct leader *new_leader(const struct work_settings *settings, bool has_
     return leader;
 }
 
-static const char *limit_attribute_of(struct host *h, const char *name)
+/* Other machines get this name. So it has only a few bits of the checksum, which covers secrets. */
+static const char *limit_attribute_of(struct host *h, const struct work_settings *settings,
+                                      const char *name)
 {
+    uint64_t account = client_account(settings->client, settings->arguments);
+    if (account != 0)
+        name = host_format(h, "%s/%06x", name, (unsigned)(account & 0xffffff));
+
     strata_status status;
     bool is_known = strata_status_get(h->s, &status) == STRATA_OK;
     return host_format(h, "%s@%s", name, is_known ? status.name : "here");
@@ -378,7 +385,7 @@ int run_lead(struct host *h, const struct work_settings *settings, const char *n
                                .settings = settings,
                                .name = name,
                                .reviewer = host_format(h, "%.40s-reviewer", name),
-                               .limit_attribute = limit_attribute_of(h, name),
+                               .limit_attribute = limit_attribute_of(h, settings, name),
                                .task_names = json_array(),
                                .task_numbers = json_object(),
                                .untidy = json_object(),

@@ -76,6 +76,8 @@ void leader_hear_report(struct leader_turn *t, const struct leader_event *report
     if (report->outcome.news != JOB_NOTHING) {
         ST_ASSERT(had_begun && report->task == job->task);
         hear_end(t, report, reviews);
+    } else if (reviews && report->outcome.awaits_budget) {
+        precedence_lapse(t, job->task);
     } else if (reviews) {
         count_review_try(t, job->task);
         l->should_ask = true;

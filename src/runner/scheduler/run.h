@@ -79,10 +79,13 @@ struct run_display {
 };
 
 struct budget_settings {
-    const char *name;    /* NULL: costs count against none */
-    const char *command; /* what the ledger records as the spender */
-    uint64_t up_to;      /* to set aside for each task; 0: the highest cost so far */
-    uint64_t rate;       /* one US dollar in the budget's unit; 0: not given */
+    const char *name;            /* NULL: costs count against none */
+    const char *command;         /* what the ledger records as the spender */
+    const struct client *client; /* that spends; NULL: any command */
+    uint64_t up_to;              /* to set aside for each task; 0: the highest cost so far */
+    uint64_t rate;               /* one US dollar in the budget's unit; 0: not given */
+    bool is_declined;            /* with --budget none */
+    const char *lack, *remedy;   /* for a trial: the user has yet to choose a budget; NULL: no */
 };
 
 /* Strings and lists live until the program ends. */

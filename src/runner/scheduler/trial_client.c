@@ -177,7 +177,14 @@ static struct trial_point fitting_unit(struct trial *t, const struct work_budget
 void trial_of_budget(struct trial *t)
 {
     struct host *h = t->h;
-    struct work_budget budget = work_budget_of_attempts(h, &t->settings->budget);
+    const struct budget_settings *settings = &t->settings->budget;
+    if (settings->lack != NULL)
+        trial_tell(t, (struct trial_point){.name = "budget",
+                                           .result = TRIAL_HOPELESS,
+                                           .text = settings->lack,
+                                           .remedy = settings->remedy});
+
+    struct work_budget budget = work_budget_of_attempts(h, settings);
     if (budget.name == NULL)
         return;
 

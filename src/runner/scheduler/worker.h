@@ -197,6 +197,10 @@ void work_count(struct worker *w, enum work_outcome outcome);
 
 int work_check_new_keys(struct worker *w);
 int work_check_budget(struct worker *w);
+/* Sets the budget's share for the attempt, but nothing aside. Returns a code of strata.h. */
+int work_find_share(struct worker *w);
+/* Whether another running attempt has money set aside, of which some may come back. */
+bool work_budget_is_in_use(struct worker *w);
 /* Sets money aside. *granted false: the task has been dealt with, and the command must not run. */
 int work_spend_begin(struct worker *w, bool *granted);
 /* Call it once, when the command has ended: what to book. STRATA_AMOUNT_NONE: that is unknown. */

@@ -136,6 +136,7 @@ static struct headless_command make_command(const struct worker *w)
                                        .setup = w->attempt.rules.setup,
                                        .state_dir = is_found ? state_dir : given_dir,
                                        .model = work_agent_model(w),
+                                       .dollars_max = w->budget.dollars_max,
                                        .arguments = w->settings->arguments};
     return headless_command_make(&request);
 }
@@ -285,6 +286,11 @@ static void anchor_program(const struct worker *w, struct headless_command *comm
 
 static int run_command(struct worker *w)
 {
+    bool granted;
+    int status = work_spend_begin(w, &granted);
+    if (!granted)
+        return status;
+
     struct work_attempt *a = &w->attempt;
     bool in_tree = a->tree.is_locked;
     struct variables variables;
@@ -319,10 +325,7 @@ static int run_command(struct worker *w)
         .costs = w->budget.name != NULL || w->settings->is_run ? &w->budget.costs : NULL,
     };
 
-    bool granted;
-    int status = work_spend_begin(w, &granted);
-    if (granted)
-        status = run_child(w, &command);
+    status = run_child(w, &command);
     headless_command_release(&command);
     return status;
 }
@@ -452,6 +455,7 @@ int work_preview_make(struct host *h, const struct work_settings *settings,
                       struct work_preview *preview)
 {
     struct worker w = {.h = h, .settings = settings, .agent = h->open_options.agent};
+    w.budget = work_budget_of_attempts(h, &settings->budget);
     strata_task_query query = work_query(settings, w.agent);
     query.limit = 1;
     int code = strata_task_each(h->s, &query, note_first, &w);
@@ -460,6 +464,7 @@ int work_preview_make(struct host *h, const struct work_settings *settings,
 
     *preview = (struct work_preview){0};
     int status = w.attempt.task.id[0] != '\0' ? preview_task(&w, preview) : 0;
+    (void)work_find_share(&w);
     if (status == 0)
         preview->command = make_command(&w);
     work_leave_tree(&w);

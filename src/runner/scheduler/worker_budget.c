@@ -3,13 +3,13 @@
 
 #include "base/util/text_scan.h"
 #include "engine/core/own_entities.h"
+#include "runner/clients/client.h"
 #include "runner/scheduler/conversation_costs.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <sys/param.h>
 
-#define KEY_PREFIX "work-"
 /* Only the latest attempts count, so that one costly task does not hold back all later runs. */
 #define RECALLED_MAX 10
 /* So many attempts without a cost use up the default budget. */
@@ -19,6 +19,7 @@ struct work_budget work_budget_of(struct host *h, const struct budget_settings *
 {
     return (struct work_budget){.h = h,
                                 .name = settings->name,
+                                .client = settings->client,
                                 .command = settings->command,
                                 .amount = settings->up_to,
                                 .amount_is_fixed = settings->up_to != 0,
@@ -32,16 +33,25 @@ struct work_budget work_budget_of_attempts(struct host *h, const struct budget_s
     return b;
 }
 
+static bool gets_share(const struct work_budget *b)
+{
+    bool can_stop = b->client != NULL && b->client->limit_option != NULL;
+    return can_stop && b->name != NULL && b->measure == COST_DOLLARS;
+}
+
 struct recent_costs {
     uint64_t ring[RECALLED_MAX];
     size_t count;
+    bool has_shares;
 };
 
 static int note_cost(void *arg, const strata_spend *spend)
 {
     struct recent_costs *recent = arg;
-    bool is_attempt = st_text_starts(st_str_of(spend->key), KEY_PREFIX) && spend->task[0] != '\0';
-    if (is_attempt && spend->spent > 0)
+    bool is_attempt =
+        st_text_starts(st_str_of(spend->key), WORK_KEY_PREFIX) && spend->task[0] != '\0';
+    bool was_cut_short = recent->has_shares && spend->asked > 0 && spend->spent >= spend->asked;
+    if (is_attempt && spend->spent > 0 && !was_cut_short)
         recent->ring[recent->count++ % RECALLED_MAX] = spend->spent;
     return 0;
 }
@@ -49,7 +59,7 @@ static int note_cost(void *arg, const strata_spend *spend)
 /* With an estimate above the limit, or one that needs an approval, no attempt could ever correct it. */
 static int recall_costs(struct work_budget *b)
 {
-    struct recent_costs recent = {0};
+    struct recent_costs recent = {.has_shares = gets_share(b)};
     int code = strata_spend_each(b->h->s, b->name, note_cost, &recent);
     if (code != STRATA_OK)
         return code;
@@ -65,7 +75,7 @@ static int recall_costs(struct work_budget *b)
     return STRATA_OK;
 }
 
-static int take_settings(void *arg, const strata_budget *budget)
+enum cost_measure work_measure_of(const char *unit)
 {
     static const struct {
         const char *unit;
@@ -75,11 +85,16 @@ static int take_settings(void *arg, const strata_budget *budget)
                  {"dollars", COST_DOLLARS},
                  {"tokens", COST_TOKENS},
                  {"requests", COST_REQUESTS}};
+    for (size_t i = 0; i < sizeof units / sizeof *units; i++)
+        if (strcasecmp(unit, units[i].unit) == 0)
+            return units[i].measure;
+    return COST_STATED;
+}
+
+static int take_settings(void *arg, const strata_budget *budget)
+{
     struct work_budget *b = arg;
-    b->measure = b->rate != 0 ? COST_DOLLARS : COST_STATED;
-    for (size_t i = 0; i < sizeof units / sizeof *units && b->rate == 0; i++)
-        if (strcasecmp(budget->unit, units[i].unit) == 0)
-            b->measure = units[i].measure;
+    b->measure = b->rate != 0 ? COST_DOLLARS : work_measure_of(budget->unit);
     b->ask_above = budget->ask_above;
     b->limit = budget->limit;
     (void)snprintf(b->unit, sizeof b->unit, "%s", budget->unit);
@@ -93,7 +108,39 @@ int work_budget_check(struct work_budget *b, const char *task)
     int code = strata_budget_each(b->h->s, b->name, take_settings, b);
     if (code == STRATA_OK && b->awaits_recall)
         code = recall_costs(b);
-    return code == STRATA_OK ? strata_budget_check(b->h->s, b->name, b->amount, task) : code;
+    return code == STRATA_OK ? st_budget_check(b->h->s, b->name, b->amount, task, &b->left) : code;
+}
+
+/* amount * factor / divisor, rounded down, but at least 1. */
+static uint64_t scaled(uint64_t amount, uint64_t factor, uint64_t divisor)
+{
+    long double exact = (long double)amount * factor / divisor;
+    return exact < STRATA_AMOUNT_MAX ? MAX((uint64_t)exact, 1) : STRATA_AMOUNT_MAX;
+}
+
+/* A stop costs the agent its context. So the share is at least the estimate, and doubles after a stop. */
+static uint64_t fair_share(const struct work_budget *b, uint64_t share_count)
+{
+    uint64_t needed = MAX(b->amount, 2 * MIN(b->stopped_cost, STRATA_AMOUNT_MAX));
+    uint64_t wanted = MAX(b->left.unspent / share_count, needed);
+    uint64_t possible = MIN(b->left.free, b->ask_above);
+    return MAX(MIN(wanted, possible), 1);
+}
+
+void work_budget_divide(struct work_budget *b, const char *const *arguments, uint64_t share_count)
+{
+    b->share = b->dollars_max = 0;
+    if (!gets_share(b))
+        return;
+
+    uint64_t rate = b->rate != 0 ? b->rate : STRATA_AMOUNT_ONE;
+    b->share = b->amount_is_fixed ? b->amount : fair_share(b, share_count);
+    uint64_t dollars = scaled(b->share, STRATA_AMOUNT_ONE, rate);
+    uint64_t own_limit = headless_own_limit(b->client, arguments);
+    if (dollars < own_limit)
+        b->dollars_max = dollars;
+    else if (!b->amount_is_fixed)
+        b->share = scaled(own_limit, rate, STRATA_AMOUNT_ONE);
 }
 
 int work_budget_begin(struct work_budget *b, const char *task, uint64_t run)
@@ -104,15 +151,15 @@ int work_budget_begin(struct work_budget *b, const char *task, uint64_t run)
                            .command = b->command,
                            .task = task,
                            .budget = b->name,
-                           .amount = b->amount,
+                           .amount = b->share != 0 ? b->share : b->amount,
                            .up_to = true};
     b->costs.conversation_count = 0; /* a command that does not run has none */
     b->is_assumed = false;
     b->grant = (strata_op_answer){.answer = STRATA_OP_RUN};
     if (b->name == NULL)
         return STRATA_OK;
-    (void)snprintf(b->key, sizeof b->key, KEY_PREFIX "%s-%" PRIx64, task != NULL ? task : "plan",
-                   run);
+    (void)snprintf(b->key, sizeof b->key, WORK_KEY_PREFIX "%s-%" PRIx64,
+                   task != NULL ? task : "plan", run);
     return strata_op_begin(b->h->s, &r, &b->grant);
 }
 
@@ -182,8 +229,17 @@ int work_budget_end(struct work_budget *b, uint64_t cost)
 {
     if (b->grant.token == 0)
         return STRATA_OK;
-    if (cost != STRATA_AMOUNT_NONE && cost > b->amount && !b->amount_is_fixed)
+
+    /* The rest of a stopped task may need much less, and so has to get what is left. */
+    bool is_of_whole_attempt = cost != STRATA_AMOUNT_NONE && b->stopped_cost == 0;
+    if (is_of_whole_attempt && cost > b->amount && !b->amount_is_fixed)
         b->amount = cost;
+
+    /* A share may be all that is left. If it stayed set aside, one crash would end all runs. */
+    if (cost == STRATA_AMOUNT_NONE && b->share != 0 && !b->amount_is_fixed) {
+        cost = MAX(b->amount, work_budget_least_estimate(b));
+        b->is_assumed = true;
+    }
 
     bool is_estimate = b->is_assumed || work_budget_is_estimate(b);
     const char *result = is_estimate ? "its cost is an estimate" : NULL;

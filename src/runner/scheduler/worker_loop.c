@@ -2,9 +2,11 @@
 #include "actions/tasks/partial_work.h"
 #include "actions/tasks/planned_twice.h"
 #include "api/internal/remote_ledger.h"
+#include "api/internal/unplaced_task.h"
 #include "api/internal/worker_attempts.h"
 #include "base/os/job_note.h"
 #include "base/os/process_link.h"
+#include "base/util/alloc.h"
 #include "engine/causal/stage.h"
 #include "runner/host/retrying.h"
 #include "runner/scheduler/worker.h"
@@ -125,6 +127,28 @@ static int await_rests(struct worker *w, bool *must_wait)
     return code;
 }
 
+/* Its agent would edit the user's checkout, and no check would run. Only the user knows its project. */
+static int await_channel(struct worker *w, bool *must_wait)
+{
+    const strata_task_taken *task = &w->attempt.task;
+    ST_AUTO(st_buf_release) struct st_buf channels = {.alloc = st_alloc_libc()};
+    int code = st_task_lacks_channel(w->h->s, task->id, &channels);
+    if (code != STRATA_OK || channels.n == 0)
+        return code;
+
+    const char *question = host_format(
+        w->h,
+        "Which project is it for? It has no channel, and only these have landing rules: %s. Run "
+        "`strata update %s --channel NAME`, or `strata rules --task %s --land none` to let it "
+        "edit your checkout, and then answer.",
+        st_buf_text(&channels), task->id, task->id);
+    code = strata_task_ask(w->h->s, task->id, task->token, question);
+    *must_wait = code == STRATA_OK;
+    if (*must_wait)
+        work_show(w, RUN_WAITS, "has no channel, and so no landing rule; asks an operator");
+    return code;
+}
+
 static void warn(void *host, const char *sentence)
 {
     host_warn(host, "%s", sentence);
@@ -144,6 +168,8 @@ static int check_taken(struct worker *w, bool *must_wait)
         code = planned_twice_check(w->h->s, &w->attempt.task, listener, must_wait);
         if (code == STRATA_OK && !*must_wait && w->settings->gives_brief)
             code = await_rests(w, must_wait);
+        if (code == STRATA_OK && !*must_wait && w->settings->is_run)
+            code = await_channel(w, must_wait);
     } while (host_try_again(w->h, code, since_ms, HOST_PATIENCE_MS));
 
     if (code == STRATA_OK)
@@ -247,8 +273,11 @@ static int follow_order(struct worker *w, const struct job_order *order)
 
     /* Whether the budget is used up matters only if there is work for it. */
     w->shares_budget = !order->is_alone;
-    if (w->shares_budget && work_budget_check(&w->budget, NULL) == STRATA_DENIED)
+    bool lacks_room = work_budget_check(&w->budget, NULL) == STRATA_DENIED;
+    if (lacks_room && (w->shares_budget || work_budget_is_in_use(w))) {
+        w->attempt.report.outcome.awaits_budget = true;
         return 0;
+    }
 
     int code = take_as_ordered(w, order);
     if (code != STRATA_OK)

@@ -3,9 +3,13 @@
 #include "actions/output/summaries/report.h"
 #include "runner/clients/client.h"
 #include "runner/host/retrying.h"
+#include "runner/scheduler/leader_process.h"
 #include "runner/scheduler/worker.h"
 
 #include <sys/param.h>
+
+/* A round is lost only if another job sets money aside at the same moment. */
+#define SHARE_ROUNDS_MAX 4
 
 static int copy_budget(void *copy, const strata_budget *budget)
 {
@@ -102,8 +106,9 @@ static int pass_over(struct worker *w, int code)
         return code == STRATA_OK || code == STRATA_CONFLICT ? 0 : host_fail(w->h, code);
     }
     work_give_back(w, "its cost could not be set aside");
-    if (code == STRATA_DENIED && w->shares_budget) {
-        w->attempt.report.outcome.news = JOB_NOTHING;
+    if (code == STRATA_DENIED && (w->shares_budget || work_budget_is_in_use(w))) {
+        w->attempt.report.outcome =
+            (struct job_outcome){.news = JOB_NOTHING, .awaits_budget = true};
         return 0;
     }
     if (code == STRATA_OK)
@@ -114,9 +119,83 @@ static int pass_over(struct worker *w, int code)
     return code == STRATA_TIMEOUT ? 0 : host_fail_with(w->h, code, &why);
 }
 
+/* --- shares ----------------------------------------------------------------------------------- */
+
+/* One for each task that may be worked on before this attempt ends. If they outnumber the jobs, one
+ * share stays free, so that another run can start. */
+static uint64_t count_shares(struct worker *w)
+{
+    uint64_t most = w->settings->jobs + 1;
+    const struct work_settings of_all_tasks = {0};
+    struct leader_outlook n = leader_outlook_read(w->h, &of_all_tasks, NULL, NULL);
+    if (w->settings->follows || n.is_unread)
+        return most;
+
+    uint64_t landing = 0;
+    (void)strata_landing_count(w->h->s, &landing);
+    uint64_t active = MAX(n.ready + n.claimed + n.in_review, 1);
+    bool may_free_others = active > 1 || landing > 0;
+    uint64_t tasks = may_free_others ? active + n.waiting : active;
+    return MIN(tasks, most);
+}
+
+int work_find_share(struct worker *w)
+{
+    const struct work_settings *settings = w->settings;
+    if (settings->client == NULL || w->budget.name == NULL)
+        return STRATA_OK;
+
+    int code = work_budget_check(&w->budget, w->attempt.task.id);
+    if (code == STRATA_OK)
+        work_budget_divide(&w->budget, settings->arguments, count_shares(w));
+    return code;
+}
+
+static int note_open_spend(void *tasks, const strata_spend *spend)
+{
+    if (spend->state == STRATA_SPEND_SET_ASIDE && spend->task[0] != '\0')
+        (void)json_object_set_new(tasks, spend->task, json_true());
+    return 0;
+}
+
+bool work_budget_is_in_use(struct worker *w)
+{
+    /* Only the leader of a run waits for other runs. */
+    if (!w->settings->is_run)
+        return false;
+
+    json_auto_t *tasks = json_object();
+    (void)strata_spend_each(w->h->s, w->budget.name, note_open_spend, tasks);
+
+    /* The spend of a job that was killed stays open too, but its claim has ended. */
+    for (void *at = json_object_iter(tasks); at != NULL; at = json_object_iter_next(tasks, at)) {
+        const char *task = json_object_iter_key(at);
+        strata_task t;
+        bool is_running = strata_task_get(w->h->s, task, &t) == STRATA_OK &&
+                          strata_task_stage(&t) == STRATA_STAGE_CLAIMED;
+        if (is_running && strcmp(task, w->attempt.task.id) != 0)
+            return true;
+    }
+    return false;
+}
+
+/* Another job may take its share between the two steps. Then the next round finds a smaller one. */
+static int set_aside(struct worker *w)
+{
+    for (unsigned round = 1;; round++) {
+        int code = work_find_share(w);
+        if (code != STRATA_OK)
+            return code;
+
+        code = work_budget_begin(&w->budget, w->attempt.task.id, w->run + w->spends++);
+        if (code != STRATA_DENIED || w->budget.share == 0 || round == SHARE_ROUNDS_MAX)
+            return code;
+    }
+}
+
 int work_spend_begin(struct worker *w, bool *granted)
 {
-    int code = work_budget_begin(&w->budget, w->attempt.task.id, w->run + w->spends++);
+    int code = set_aside(w);
     *granted = code == STRATA_OK && w->budget.grant.answer == STRATA_OP_RUN;
     if (host_try_again(w->h, code, 0, 0)) {
         work_give_back(w, "the disk was full");
@@ -149,6 +228,10 @@ uint64_t work_spend_cost(struct worker *w)
 
     uint64_t cost = work_budget_cost(&w->budget);
     bool was_stopped = child_was_stopped(child) || w->attempt.term.lost;
+
+    /* Only a stop that costs something may be free of an attempt, or the task could start for ever. */
+    bool has_used_share = w->attempt.result.is_at_spending_limit && w->budget.dollars_max != 0;
+    w->budget.stopped_cost = has_used_share && cost != STRATA_AMOUNT_NONE ? cost : 0;
     if (work_cost_is_known(cost, was_stopped))
         return cost;
 

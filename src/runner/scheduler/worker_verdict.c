@@ -73,6 +73,7 @@ static const char *const fixed_reasons[] = {
     [REASON_CREDIT] = "the client's credit is spent",
     [REASON_DISK] = "the disk is full",
     [REASON_STALE_LOGIN] = "the client's login was renewed outside the sandbox",
+    [REASON_SHARE] = "the agent has spent its share of the budget; its work is kept",
 };
 
 /* A deletion of a live file does not travel, so another attempt would end in the same way. */
@@ -614,8 +615,9 @@ int work_conclude(struct worker *w)
 {
     work_look_at_disk(w);
     work_denials_tell(w);
-    return conclude(w, (struct verdict_event){.kind = VERDICT_COMMAND_ENDED,
-                                              .command = command_of(&w->attempt)});
+    struct verdict_command command = command_of(&w->attempt);
+    command.has_used_share = w->budget.stopped_cost > 0;
+    return conclude(w, (struct verdict_event){.kind = VERDICT_COMMAND_ENDED, .command = command});
 }
 
 /* A task or its rule may have come after the preflight. No attempt could mend that, so none is used. */

@@ -172,6 +172,24 @@ class Runs(WithClients):
                              lambda path, text: ("Write", {"file_path": str(path), "content": text}))
         self.assertEqual([cost["unit"] for cost in self.data("report")["costs"]], ["USD"])
 
+    def test_claude_stops_at_its_share_of_the_budget(self) -> None:
+        """The budget pays for a few steps of the mock."""
+        self.sh("strata add one --attempts 1 && strata budget set llm 0.0001 USD")
+        run = self.begin(f"--budget llm {self.claude()}")
+        self.hears(run)
+        tree = self.tree_of(1)
+        for step in range(50):
+            self.model.moves.put(("Write", {"file_path": str(tree / f"{step}.txt"), "content": "work\n"}))
+
+        self.assertEqual(run.wait(self.patience), 4, self.log.read_text()[-3000:])
+        self.has(self.log.read_text(), "its share of the budget")
+        self.assertEqual(self.data("show 1")["state"], "ready")
+        self.assertTrue((tree / "0.txt").exists())
+
+        steps = 1 + self.model.requests.qsize()
+        spent = float(self.data("budget show llm")["spent"])
+        self.assertLess(spent - spent / steps, 0.0001)
+
     def test_claude_leaves_no_server_and_does_not_wait_for_one(self) -> None:
         self.sh("strata add one")
         run = self.begin(self.claude() + " -- --allowedTools=Bash")

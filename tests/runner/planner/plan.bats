@@ -229,7 +229,7 @@ nothing was added; pass --yes to add the tasks, or --save FILE to edit them'
     strata budget set llm 0.5 USD
 
     try 0 plan claude PLAN.md --budget llm --model opus
-    has "$(tail -n 1 "$TOP/starts")" "--tools=Read,Grep,Glob --strict-mcp-config --model opus"
+    has "$(tail -n 1 "$TOP/starts")" "--tools=Read,Grep,Glob --strict-mcp-config --max-budget-usd 0.40 --model opus"
     has "$output" "Cost: 0.50 USD"
 
     try 4 plan claude PLAN.md --budget llm

@@ -4,6 +4,8 @@ core_tests += {'run-leader': files('test_leader.c', '../../../src/runner/schedul
 core_tests += {'run-verdict': files('test_verdict.c', '../../../src/runner/scheduler/attempt_verdict.c')}
 
 command_tests += {'run-limits': files('run_limits.bats')}
+command_tests += {'run-shares': files('run_shares.bats')}
+command_tests += {'run-channels': files('run_channels.bats')}
 command_tests += {'leftover-fields': files('leftover_fields.bats')}
 command_tests += {'run-outage-fields': files('outage_fields.bats')}
 command_tests += {'run-fields': files('run_fields.bats')}

@@ -49,7 +49,7 @@ setup() {
 @test "a run names a budget that it ignores, and uses run-CLIENT" {
     paid_client 4
     add_tasks 2
-    person 0 budget set llm 5 USD
+    person 0 budget set llm 5 tokens
     try 0 run claude --task 1
     has "$stderr" "ignores the budget llm, and has no spending limit"
 
@@ -67,7 +67,7 @@ setup() {
     person 0 budget set run-claude 20 USD
     try 0 run claude --task 1,2
     has "$stderr" "counts as 0.20 of 20"
-    has "$(strata budget)" "19.80 of 20 USD left"
+    has "$(strata budget)" "19.60 of 20 USD left"
 
     try 4 run claude --up-to 15
     has "$stderr" "strata budget set run-claude AMOUNT"

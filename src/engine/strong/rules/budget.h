@@ -120,6 +120,8 @@ struct st_budget_room {
     struct st_spend line; /* that it would make */
     size_t index;         /* of the limit that is short */
     struct st_sums sums;
+    uint64_t left;    /* the least of all limits that apply */
+    uint64_t unspent; /* the same with what is set aside, and without limits for `each` */
 };
 enum st_code st_budget_room(struct st_rules *l, const struct st_head *h, const struct st_budget *b,
                             const struct st_command *c, bool wrong_clock,

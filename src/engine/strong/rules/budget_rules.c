@@ -133,6 +133,7 @@ enum st_code st_budget_room(struct st_rules *l, const struct st_head *h, const s
     out->is = b->count == 0               ? ST_ROOM_NO_BUDGET
               : st_budget_is_frozen(h, b) ? ST_ROOM_FROZEN
                                           : ST_ROOM_ENOUGH;
+    out->left = out->unspent = ST_AMOUNT_MAX;
     enum st_code code = ST_OK;
     for (size_t i = 0; i < b->count && code == ST_OK && out->is == ST_ROOM_ENOUGH; i++) {
         if (!applies(&b->limits[i], line))
@@ -140,6 +141,10 @@ enum st_code st_budget_room(struct st_rules *l, const struct st_head *h, const s
         out->index = i;
         code = st_sums_read(l, b, i, line, &out->sums);
         uint64_t left = st_limit_left(&b->limits[i], out->sums);
+        uint64_t unspent = st_limit_left(&b->limits[i], (struct st_sums){.spent = out->sums.spent});
+        out->left = left < out->left ? left : out->left;
+        if (!b->limits[i].each && unspent < out->unspent)
+            out->unspent = unspent;
         if (wrong_clock && b->limits[i].per != ST_PER_TOTAL)
             out->is = ST_ROOM_WRONG_CLOCK;
         else if (left == 0 || c->amount > left)

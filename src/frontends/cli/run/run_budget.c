@@ -9,13 +9,20 @@ struct budget_search {
     struct cli *c;
     const char *own; /* the name that the client's budget has; "" without a client */
     bool has_own;
-    const char *other; /* NULL: there is none */
+    bool has_one_named_none;
+    const char *other;   /* NULL: there is none */
+    json_t *in_dollars;  /* the names of such budgets; only during the search */
+    const char *choices; /* the options for those that the user may have meant; NULL: none */
 };
 
 static int note_budget(void *arg, const strata_budget *budget)
 {
     struct budget_search *search = arg;
     bool is_of_client = st_text_starts(st_str_of(budget->name), RUN_BUDGET_PREFIX);
+    if (work_measure_of(budget->unit) == COST_DOLLARS)
+        (void)json_object_set_new(search->in_dollars, budget->name, json_true());
+    search->has_one_named_none |= strcmp(budget->name, "none") == 0;
+
     bool tells_more = search->other == NULL || !is_of_client;
     if (strcmp(budget->name, search->own) == 0)
         search->has_own = true;
@@ -24,12 +31,46 @@ static int note_budget(void *arg, const strata_budget *budget)
     return STRATA_OK;
 }
 
+struct budget_use {
+    bool by_agents, by_commands;
+};
+
+static int note_use(void *arg, const strata_spend *spend)
+{
+    struct budget_use *use = arg;
+    use->by_agents |= st_text_starts(st_str_of(spend->key), WORK_KEY_PREFIX);
+    use->by_commands |= spend->key[0] != '\0' && !use->by_agents;
+    return use->by_agents;
+}
+
+/* A budget that only `strata spend` has used is for something else, such as renting a GPU. */
+static const char *budgets_for_agents(struct cli *c, json_t *names)
+{
+    const char *list = NULL;
+    for (void *at = json_object_iter(names); at != NULL; at = json_object_iter_next(names, at)) {
+        const char *name = json_object_iter_key(at);
+        struct budget_use use = {0};
+        (void)strata_spend_each(c->s, name, note_use, &use);
+        if (use.by_commands && !use.by_agents)
+            continue;
+
+        list = cli_format(c, "%s--budget %s, ", list != NULL ? list : "", name);
+    }
+    return list;
+}
+
 static int find_budgets(struct cli *c, const struct client *client, struct budget_search *found)
 {
-    *found = (struct budget_search){.c = c, .own = ""};
+    json_auto_t *in_dollars = json_object();
+    *found = (struct budget_search){.c = c, .own = "", .in_dollars = in_dollars};
     if (client != NULL)
         found->own = cli_format(c, RUN_BUDGET_PREFIX "%s", client->name);
-    return strata_budget_each(c->s, NULL, note_budget, found);
+
+    int code = strata_budget_each(c->s, NULL, note_budget, found);
+    if (!found->has_own && headless_client_reports(client, COST_DOLLARS))
+        found->choices = budgets_for_agents(c, in_dollars);
+    found->in_dollars = NULL;
+    return code;
 }
 
 strata_budget_change run_budget_proposed(struct cli *c, const struct work_settings *settings)
@@ -43,8 +84,9 @@ strata_budget_change run_budget_proposed(struct cli *c, const struct work_settin
                   {COST_REQUESTS, "requests", 100}};
 
     struct budget_search found;
-    bool lacks_limit = settings->budget.name == NULL &&
-                       find_budgets(c, settings->client, &found) == STRATA_OK && !found.has_own;
+    bool lacks_limit = settings->budget.name == NULL && !settings->budget.is_declined &&
+                       find_budgets(c, settings->client, &found) == STRATA_OK && !found.has_own &&
+                       found.choices == NULL;
     for (size_t i = 0; lacks_limit && i < sizeof limits / sizeof *limits; i++)
         if (headless_client_reports(settings->client, limits[i].measure))
             return (strata_budget_change){.size = sizeof(strata_budget_change),
@@ -53,6 +95,22 @@ strata_budget_change run_budget_proposed(struct cli *c, const struct work_settin
                                           .unit = limits[i].unit,
                                           .per = STRATA_PER_DAY};
     return (strata_budget_change){0};
+}
+
+/* A preview spends nothing, and a trial lists this among its points. */
+static int ask_for_choice(struct cli *c, struct work_settings *settings, const char *choices)
+{
+    const char *lack = "the workspace has a budget in USD, but this run would not use it";
+    const char *remedy = cli_format(c, "pass %sor --budget none to spend without a limit", choices);
+    if (cli_given(c, &opt_work_try)) {
+        settings->budget.lack = lack;
+        settings->budget.remedy = remedy;
+    } else if (cli_given(c, &opt_work_dry_run)) {
+        cli_warn(c, "%s, and so would not start; %s", lack, remedy);
+    } else {
+        return cli_error(c, STRATA_USAGE, remedy, "%s", lack);
+    }
+    return 0;
 }
 
 int run_budget_choose(struct cli *c, struct work_settings *settings)
@@ -65,6 +123,14 @@ int run_budget_choose(struct cli *c, struct work_settings *settings)
     int code = find_budgets(c, settings->client, &found);
     if (code != STRATA_OK)
         return code == STRATA_UNAVAILABLE ? 0 : cli_fail(c, code);
+
+    /* Whoever has such a budget means it, and must not lose its limit. */
+    if (settings->budget.is_declined && found.has_one_named_none)
+        work_set_budget(c, settings, "none");
+    if (settings->budget.is_declined)
+        return 0;
+    if (found.choices != NULL)
+        return ask_for_choice(c, settings, found.choices);
 
     if (found.has_own) {
         work_set_budget(c, settings, found.own);

@@ -11,7 +11,8 @@
 
 /* The limit to propose. `budget` is NULL if the run has one, or if its cost cannot be counted. */
 strata_budget_change run_budget_proposed(struct cli *c, const struct work_settings *settings);
-/* Takes the client's budget, and warns of those that the run ignores. Returns 0 or an exit code. */
+/* Takes the client's budget. Without one, it refuses if the user may have meant another, and warns of the
+ * rest. Returns 0 or an exit code. */
 int run_budget_choose(struct cli *c, struct work_settings *settings);
 
 #endif

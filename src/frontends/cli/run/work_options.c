@@ -63,9 +63,10 @@ const struct cli_option opt_work_reviews = {"--reviews", 0, NULL,
                                             "also run the command to review finished work", 0};
 const struct cli_option opt_work_link = {"--job-link", 0, "N", "this process is a job of a leader",
                                          CLI_OPTION_HIDDEN};
-const struct cli_option opt_work_budget = {
-    "--budget", 0, "BUDGET", "count each task's cost against this budget, and stop at its limit",
-    0};
+const struct cli_option opt_work_budget = {"--budget", 0, "BUDGET",
+                                           "count each task's cost against this budget, and stop "
+                                           "at its limit; for run, none sets no limit",
+                                           0};
 const struct cli_option opt_work_up_to = {
     "--up-to", 0, "AMOUNT",
     "set this much aside for each attempt; default: the "
@@ -182,7 +183,11 @@ struct budget_settings work_budget_settings_of(struct cli *c, const struct cli_o
 
     bool has_up_to = cli_given(c, up_to);
     bool has_rate = cli_given(c, &opt_work_rate);
-    bool may_have_default = strcmp(c->command->name, "run") == 0 && c->args_before_dashes > 0;
+    b.is_declined = cli_is(c, "run") && b.name != NULL && strcmp(b.name, "none") == 0;
+    if (b.is_declined)
+        b.name = NULL;
+
+    bool may_have_default = cli_is(c, "run") && c->args_before_dashes > 0 && !b.is_declined;
     if (b.name == NULL && !may_have_default && (has_up_to || has_rate))
         cli_usage(c, "--up-to and --rate are for --budget");
     if ((has_up_to && b.up_to == 0) || (has_rate && b.rate == 0))
@@ -341,6 +346,7 @@ struct work_settings work_settings_of(struct cli *c)
 
     read_taking(c, &settings);
     settings.budget = work_budget_settings_of(c, &opt_work_budget, &opt_work_up_to);
+    settings.budget.client = settings.client;
 
     settings.has_leader = settings.jobs > 1 || settings.has_trees || settings.knows_not_now ||
                           settings.lands || settings.reviews;

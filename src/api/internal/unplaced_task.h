@@ -1,0 +1,12 @@
+/* unplaced_task.h - where each project has its rules in a channel, a task without a channel has none. */
+#ifndef ST_UNPLACED_TASK_H
+#define ST_UNPLACED_TASK_H
+
+#include "base/pure/buffer.h"
+#include "strata.h"
+
+/* If the task has no channel, no rule and no exemption, this appends the channels that have a target
+ * branch, as in "api, web". It ends all loans of the handle. */
+int st_task_lacks_channel(strata *s, const char *id, struct st_buf *channels);
+
+#endif

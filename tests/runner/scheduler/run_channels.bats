@@ -1,0 +1,89 @@
+#!/usr/bin/env bats
+# run_channels.bats - each project has its landing rules in a channel, and each task gets those of its project.
+# shellcheck disable=SC2016,SC2154
+
+load ../../support/helpers
+load ../../support/run
+
+setup() {
+    in_landing_repository
+    mkdir api web
+    echo fine | tee api/code >web/code
+    git add api web
+    git commit -q -m Projects
+    person 0 rules --land 0 --check 0
+    for project in api web; do
+        person 0 rules --channel $project --land main --folder $project --check '! grep BROKEN code'
+    done
+}
+
+channels_are() {
+    same "$(strata list --all --json | jq -r '.data | sort_by(.seq) | map(.channel) | join(",")')" "$1"
+}
+
+plans() { # plans STATUS TASKS
+    echo "{\"tasks\": [$2]}" >"$TOP/answer"
+    try "$1" plan PLAN.md --yes -- sh -c "cat >'$TOP/prompt'; cat '$TOP/answer'"
+}
+
+@test "an added task inherits the channel, unless its agent names one" {
+    strata add orders --channel api
+    agent 'echo work >"task-$T"
+        [ "$T" != 1 ] || { "$S" add paging; "$S" add form --channel web; }
+        [ "$T" != 2 ] || echo BROKEN >>code'
+    night 1 --attempts 1
+    channels_are api,api,web
+    states_are done,failed,done
+}
+
+@test "a task without a channel waits, and the others go on" {
+    strata add lost
+    strata add orders --channel api
+    strata add notes
+    person 0 rules --task 3 --land none
+    agent 'echo work >"task-$T"'
+    night 1
+    same "$(xargs <"$EFFECTS")" "2 3"
+    has "$(strata pending)" "Which project"
+
+    strata update 1 --channel web
+    person 0 reply 1 --text web
+    night 0
+    git cat-file -e main:web/task-1
+}
+
+@test "plan takes a task's channel from the model, or else from its files" {
+    printf 'Add orders.\nAdd a form.\nWrite notes.\n' >PLAN.md
+    person 0 rules --channel free --land none
+    first='{"id": "a", "title": "Orders", "lines": "1"'
+    rest='{"id": "b", "title": "Form", "lines": "2", "files": ["web/form"]},
+        {"id": "c", "title": "Notes", "lines": "3", "files": ["web/x", "webs/y"]}'
+    plans 2 "$first, \"channel\": \"free\"}, $rest"
+    has "$stderr" "not in the list of channels"
+
+    plans 0 "$first, \"channel\": \"api\"}, $rest"
+    has "$output" "channel api"
+    has "$(cat "$TOP/prompt")" '- `api`; folder: api'
+    channels_are api,web,default
+
+    sed -i.old 's/orders/paged orders/' PLAN.md
+    plans 0 "$first}, $rest"
+    channels_are api,web,default
+}
+
+@test "a dependency that lands in another repository is not called missing" {
+    git init -q --bare "$TOP/lib.git"
+    git push -q "$TOP/lib.git" "$(git commit-tree -m Library "$(git mktree </dev/null)"):refs/heads/main"
+    git remote add -f lib "$TOP/lib.git"
+    person 0 rules --channel lib --land lib/main --check true
+    strata add option --channel lib
+    strata add use --channel api --after 1
+    agent "cat >'$TOP/prompt'; echo work >task-\$T"
+    night 0 --task 1
+    try 0 show 2 --json
+    json '.data.missing_commits // [] | length == 0'
+    hasnt "$(strata show 2 2>&1)" "git merge"
+
+    night 0
+    hasnt "$output $stderr $(cat "$TOP/prompt")" "missing from"
+}
