@@ -18,6 +18,14 @@
 /* Refuses the values that strata_landing_rule_set() would refuse, and changes nothing. */
 int st_rules_check(strata *s, const strata_landing_change *rules);
 
+/* Whether an operator has said `--land none`, and `--no-confine`. */
+struct st_rule_exemptions {
+    bool of_target, of_sandbox;
+};
+
+/* `task` NULL: for the workspace. */
+int st_rules_exempt(strata *s, const char *task, struct st_rule_exemptions *out);
+
 /* Lends the text of the approved file. NULL: there is none. */
 int st_rules_approved_text(strata *s, const char **text);
 /* Whether the approved file sets the member of strata_landing_change with this name. */

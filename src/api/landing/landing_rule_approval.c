@@ -117,7 +117,8 @@ static bool has_local_text(const strata *s, enum st_landing_part part)
 }
 
 /* A machine lands nothing while it lacks a part that the log names. So the log gets only the parts that
- * protect the target branch, and loses those that have left the file since `before`. */
+ * protect the target branch, and loses those that have left the file since `before`. If a lasting approval
+ * brings a new part, that ends an exemption from it. An approval for one run has no `before`. */
 static int record_parts(strata *s, const struct st_landing_texts *texts,
                         const struct st_landing_approval *before)
 {
@@ -133,8 +134,11 @@ static int record_parts(strata *s, const struct st_landing_texts *texts,
     for (enum st_landing_part part = 0; part < ST_LAND_PARTS; part++) {
         const char *name = st_landing_part_names[part];
         const char *value = rule.parts[part].value;
-        bool is_new = texts->parts[part] != NULL && value[0] == '\0';
-        bool has_left = texts->parts[part] == NULL && before->parts[part].n > 0;
+        bool was_in_file = before != NULL && before->parts[part].n > 0;
+        bool ends_exemption = before != NULL && !was_in_file && strcmp(value, "no") == 0;
+        bool is_in_file = texts->parts[part] != NULL && strcmp(texts->parts[part], "none") != 0;
+        bool is_new = is_in_file && (value[0] == '\0' || ends_exemption);
+        bool has_left = !is_in_file && was_in_file;
 
         if (is_new && st_landing_protects(part))
             ops[r.op_count++] = st_task_op(ST_OP_SET, ST_LANDING_ENTITY, name, ST_STR("yes"));
@@ -214,7 +218,7 @@ int st_run_approval_begin(strata *s, const strata_landing_change *rules,
     snprintf(out->path, sizeof out->path, "%s", st_path_in(dir.text, "run-%s", id).text);
 
     ST_AUTO(st_buf_release) struct st_buf bytes = st_buf_new();
-    int code = store(s, out->path, rules, &(struct st_landing_approval){0}, &bytes);
+    int code = store(s, out->path, rules, NULL, &bytes);
     if (code != STRATA_OK)
         return code;
 

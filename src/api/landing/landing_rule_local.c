@@ -1,6 +1,7 @@
 /* landing_rule_local.c - adds to a rule what this machine knows: its own texts, and else the approved file's. */
 #include "api/landing/landing_rule_parts.h"
 
+#include "api/internal/front_rules.h"
 #include "base/os/file_replace.h"
 #include "base/os/this_process.h"
 
@@ -191,6 +192,28 @@ enum st_code st_landing_scope_lend(strata *s, const char *scope, strata_landing_
     if (scope[0] == '\0')
         st_landing_approval_read(s, &file);
     return code == ST_OK ? lend_as_set(s, &rule, &file, "none", out) : code;
+}
+
+int st_rules_exempt(strata *s, const char *task, struct st_rule_exemptions *out)
+{
+    char entity[ST_NUMBERED_SIZE + 1];
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_landing_rule rule = {0};
+    if (task != NULL)
+        code = st_task_find(s, task, entity);
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_landing_rule_read(s, task != NULL ? entity : NULL, &rule));
+
+    const char *text;
+    ST_AUTO(st_landing_approval_release) struct st_landing_approval file = {0};
+    st_landing_approval_read(s, &file);
+    out->of_target = find_text(s, &rule, &file, ST_LAND_TARGET, &text) == SOURCE_EXEMPT;
+    out->of_sandbox = find_text(s, &rule, &file, ST_LAND_CONFINE, &text) == SOURCE_EXEMPT;
+    st_lib_end(s);
+    return code;
 }
 
 static enum st_code lend_with_defaults(strata *s, const struct st_landing_rule *rule,

@@ -1,7 +1,10 @@
 /* trial.c - the order of a trial's points, and what follows from them; see trial.h. */
 #include "runner/scheduler/trial.h"
 
+#include "api/commits/git_tree.h"
+#include "api/internal/front_rules.h"
 #include "api/internal/lost_prerequisite.h"
+#include "base/util/text_scan.h"
 
 /* Each rule costs a set-up and a check. A plan whose every task has its own would take a night. */
 #define RULES_MAX 16
@@ -14,6 +17,8 @@ struct trial_rules {
     const char *lack; /* of the first rule that is incomplete here; NULL: none is */
     bool has_bare_check, has_more;
     bool has_unchecked_target;
+    size_t sharing_count; /* of the tasks for which nobody has chosen a target branch, or none */
+    bool has_choice;      /* for the workspace, or for a task */
 };
 
 void trial_tell(struct trial *t, struct trial_point point)
@@ -82,11 +87,18 @@ static bool keep_if_new(struct trial_rules *rules, const struct trial_rule *rule
 static int add_rule(struct trial *t, struct trial_rules *rules, const char *task, const char *title)
 {
     struct trial_rule found = {.task = task, .title = title};
-    int code = tree_rules_read(t->h->s, task, t->settings->setup, &found.parts);
+    struct st_rule_exemptions exempt;
+    int code = st_rules_exempt(t->h->s, task, &exempt);
+    if (code == STRATA_OK)
+        code = tree_rules_read(t->h->s, task, t->settings->setup, &found.parts);
     if (code != STRATA_OK)
         return code;
 
     const strata_landing_rule *rule = &found.parts.rule;
+    bool is_chosen = rule->lands || exempt.of_target;
+    rules->has_choice |= is_chosen;
+    rules->sharing_count += task != NULL && !is_chosen;
+
     if (!rule->known && rules->lack == NULL)
         rules->lack = tree_rules_lack(t->h, &found.parts);
     rules->has_bare_check |= rule->checks && !rule->lands;
@@ -149,6 +161,28 @@ static void name_untried(struct trial *t, const struct trial_rules *rules)
         tell_of_rules(t, TRIAL_WARNING,
                       host_format(t->h, "only the first %d rules are tried", RULES_MAX),
                       "choose fewer tasks with --channel");
+}
+
+/* Two agents in one checkout overwrite each other's edits, and both tasks still count as done. */
+static bool refuse_sharing(struct trial *t, const struct trial_rules *rules)
+{
+    char root[STRATA_PATH_SIZE];
+    struct st_git_tree checkout;
+    bool may_share = t->settings->jobs > 1 && (!rules->has_choice || rules->sharing_count > 1);
+    if (!may_share || !strata_work_tree(host_dir(t->h), root) || !st_git_tree_open(root, &checkout))
+        return false;
+
+    ST_AUTO(st_buf_release) struct st_buf branch = st_buf_new();
+    st_git_tree_read_head(&checkout);
+    out_add_shell_word(&branch, checkout.branch[0] != '\0' ? checkout.branch : "BRANCH");
+    tell_of_rules(t, TRIAL_HOPELESS,
+                  "without a target branch, parallel jobs would share this checkout, and "
+                  "overwrite each other's work",
+                  host_format(t->h,
+                              "give each task a worktree with `strata rules --land %s`. If they "
+                              "are meant to share it: `strata rules --land none`",
+                              st_buf_text(&branch)));
+    return true;
 }
 
 static bool goes_on(void *arg)
@@ -233,7 +267,10 @@ static void try_repository(struct trial *t)
     int code = find_rules(t, titles, &rules);
     if (code != STRATA_OK)
         t->status = host_fail(t->h, code);
-    if (t->is_asked_for)
+
+    bool is_refused =
+        code == STRATA_OK && t->of_rules_file.result != TRIAL_HOPELESS && refuse_sharing(t, &rules);
+    if (t->is_asked_for && !is_refused)
         name_untried(t, &rules);
 
     if (task_trees_find(t->h, &t->trees))

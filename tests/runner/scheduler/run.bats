@@ -277,3 +277,24 @@ one_of_six_is_claimed() {
     try 2 run -- ./missing
     try 2 run --jobs 0 -- true
 }
+
+@test "in a Git repository, several jobs need a target branch, or --land none" {
+    git init -q -b trunk
+    add_tasks 2
+    agent true
+    night 2 --jobs 2
+    has "$stderr" "strata rules --land trunk"
+    night 1 --jobs 2 --try
+    has "$output" "strata rules --land none"
+
+    # Neither a check nor the rule of another task keeps these two apart.
+    strata add third
+    person 0 rules --check true
+    person 0 rules --task 3 --land none
+    night 2 --jobs 2
+    ran 0
+
+    person 0 rules --check 0 --land none
+    night 0 --jobs 2
+    ran 3
+}

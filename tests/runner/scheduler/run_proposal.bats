@@ -172,6 +172,22 @@ has_no_rule() {
     [ ! -e "$TOP/checked" ]
 }
 
+@test "a no with several jobs says that they share the checkout, also for later runs; no answer does not" {
+    project Makefile "$MAKEFILE"
+    person 2 run --jobs 2 -- "$TOP/agent"
+    ran 0
+    answering n 0 run --jobs 2 -- "$TOP/agent"
+    strata add second
+    night 0 --jobs 2
+    ran 2
+    answering y 0 run --try -- true
+    hasnt "$output" "Set this rule?"
+
+    printf 'land: main\n' >.strata.yaml
+    answering y 0 rules --approve
+    has "$(strata rules)" "land: main"
+}
+
 @test "a minute without an answer means no" {
     project Makefile "$MAKEFILE"
     not_answering 0 run -- "$TOP/agent"

@@ -489,7 +489,20 @@ static int note_rule(void *found, const char *channel, const char *task,
 static bool lacks_rule(struct cli *c)
 {
     bool has_rule = false;
-    return strata_landing_rule_each(c->s, note_rule, &has_rule) == STRATA_OK && !has_rule;
+    struct st_rule_exemptions exempt;
+    return strata_landing_rule_each(c->s, note_rule, &has_rule) == STRATA_OK && !has_rule &&
+           st_rules_exempt(c->s, NULL, &exempt) == STRATA_OK && !exempt.of_target;
+}
+
+static int allow_sharing(struct cli *c)
+{
+    strata_landing_change none = {.size = sizeof none, .target = "none"};
+    int code = strata_landing_rule_set(c->s, &none);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+
+    cli_note(c, "the rule is now `--land none`; to get the proposal again: strata rules --land 0");
+    return 0;
 }
 
 /* The rule tells no more than the committed files do, so teammates may have it. But a typed setup may have a secret. */
@@ -511,7 +524,10 @@ static int ask_and_set(struct cli *c, strata_landing_change *rule,
     say_line(stderr,
              "If you say no, all jobs share this directory, and nothing is checked or committed.");
     say_put(stderr, "Set this rule?");
-    if (cli_recommend_in_time() != CLI_ANSWER_YES)
+    enum cli_answer answer = cli_recommend_in_time();
+    if (answer == CLI_ANSWER_NO && settings->jobs > 1)
+        return allow_sharing(c);
+    if (answer != CLI_ANSWER_YES)
         return 0;
 
     if (run_wants_sandbox(c))
