@@ -107,7 +107,7 @@ const struct param param_confine = {
 const struct param param_no_confine = {
     .name = "no_confine",
     .option = "--no-confine",
-    .help = "remove that rule, or exempt a channel or a task from it",
+    .help = "use no sandbox, not even the default one of a named client",
     .type = PARAM_FLAG,
 };
 const struct param param_confine_with = {
@@ -246,8 +246,7 @@ static int find_wrapper(struct action_call *call, const char **wrapper)
     if (*wrapper != NULL)
         return action_refuse(call, STRATA_USAGE, "nothing was changed",
                              "--no-confine contradicts --confine and --confine-with");
-    bool is_inherited = inherits(call) || st_rules_file_sets(call->s, "confine");
-    *wrapper = is_inherited ? "none" : "";
+    *wrapper = "none";
     return STRATA_OK;
 }
 

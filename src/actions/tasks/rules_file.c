@@ -312,8 +312,11 @@ int rules_file_approve(struct action_call *call)
 
 static int make_text(struct action_call *call, struct rules_file *file)
 {
+    struct st_rule_exemptions exempt;
     strata_landing_settings now = {.size = sizeof now};
-    int code = strata_landing_settings_get(call->s, NULL, &now);
+    int code = st_rules_exempt(call->s, NULL, &exempt);
+    if (code == STRATA_OK)
+        code = strata_landing_settings_get(call->s, NULL, &now);
     if (code != STRATA_OK)
         return code;
     if (now.missing[0] != '\0')
@@ -321,6 +324,9 @@ static int make_text(struct action_call *call, struct rules_file *file)
                              "the file was not written; set those rules first with `strata rules`, "
                              "or save on a machine that has them",
                              "this machine lacks %s", out_landing_options(now.missing).text);
+
+    if (exempt.of_sandbox)
+        now.confine = "none";
 
     json_auto_t *rule = out_json_landing_settings(&now);
     out_need_memory(rule != NULL);

@@ -24,6 +24,7 @@ struct rule_key {
     const char *comment;
     const char *usual_word; /* that people may try instead; may be NULL */
     const char *if_true;    /* the text that `true` stands for; NULL: it is no flag */
+    const char *if_false;   /* NULL: `false` is the same as no line */
     bool is_list;
 };
 
@@ -40,7 +41,7 @@ static const struct rule_key keys[] = {
     {KEY("reuse-trees", reuse_trees), .if_true = "yes", .comment = "Reuse the worktrees of landed tasks, with their dependencies and build caches."},
     {KEY("check", check), .usual_word = "test", .comment = "A shell command that must pass before a task is merged."},
     {KEY("message", message), .comment = "The template for commit messages."},
-    {KEY("confine", confine), .usual_word = "sandbox", .if_true = STRATA_BUBBLEWRAP, .comment = "Sandbox the agents with bubblewrap."},
+    {KEY("confine", confine), .usual_word = "sandbox", .if_true = STRATA_BUBBLEWRAP, .if_false = "none", .comment = "Sandbox the agents with bubblewrap."},
     {KEY("confine-with", confine), .comment = "Sandbox the agents with this command."},
     {KEY("confine-read", confine_read), .is_list = true, .comment = "Sandboxed agents may also read these."},
     {KEY("confine-write", confine_write), .is_list = true, .comment = "Sandboxed agents may also write to these."},
@@ -229,8 +230,9 @@ static bool read_item(struct rules_reader *r, const struct rule_key *key, const 
         return false;
 
     if (key->if_true != NULL) {
-        *text = st_name_is_one_of(st_str_of(value), TRUE_WORDS) ? key->if_true : NULL;
-        bool is_flag = *text != NULL || st_name_is_one_of(st_str_of(value), FALSE_WORDS);
+        bool is_true = st_name_is_one_of(st_str_of(value), TRUE_WORDS);
+        *text = is_true ? key->if_true : key->if_false;
+        bool is_flag = is_true || st_name_is_one_of(st_str_of(value), FALSE_WORDS);
         return is_flag || reject(r, "`%s` is true or false", key->name);
     }
 
@@ -323,8 +325,10 @@ static bool is_written_as(const struct rule_key *key, const json_t *value)
         return json_is_true(value);
 
     const char *text = json_string_value(key->is_list ? json_array_get(value, 0) : value);
-    if (text == NULL || strcmp(text, "none") == 0)
+    if (text == NULL)
         return false;
+    if (strcmp(text, "none") == 0)
+        return key->if_false != NULL;
 
     bool is_flag = strcmp(key->field, "confine") == 0 && strcmp(text, STRATA_BUBBLEWRAP) == 0;
     return is_flag == (key->if_true != NULL);
@@ -333,7 +337,9 @@ static bool is_written_as(const struct rule_key *key, const json_t *value)
 static void write_rule(struct st_buf *out, const struct rule_key *key, const json_t *value)
 {
     st_buf_printf(out, "\n# %s\n%s:", key->comment, key->name);
-    if (key->if_true != NULL)
+    if (json_is_string(value) && strcmp(json_string_value(value), "none") == 0)
+        st_buf_add_text(out, " false\n");
+    else if (key->if_true != NULL)
         st_buf_add_text(out, " true\n");
     else if (key->is_list)
         st_buf_add_char(out, '\n');

@@ -4,14 +4,14 @@
 #include "api/commits/git_lines.h"
 #include "api/commits/git_span.h"
 #include "api/commits/worktree_state.h"
+#include "base/git/git_branch_names.h"
 #include "base/os/file_replace.h"
 #include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
 
 #include <stdio.h>
 
-#define POPPED      "!"
-#define TASK_BRANCH "strata/task-"
+#define POPPED "!"
 
 struct stash {
     char id[ST_OBJECT_ID_SIZE], subject[256];
@@ -47,7 +47,7 @@ static bool mentions(const struct st_buf *text, const char *wanted)
 static bool is_agents(const struct stash *stash, const char *tree, const struct st_buf *moves)
 {
     struct st_str task = stash->branch;
-    if (st_take_text(&task, TASK_BRANCH))
+    if (st_git_take_own_branch(&task, "task-"))
         return st_str_equal(task, st_str_of(strrchr(tree, '/') + 1));
     if (st_str_equal(stash->branch, ST_STR("(no branch)")))
         return mentions(moves, "moving from") || mentions(moves, "\trebase");
@@ -174,7 +174,8 @@ static void judge(struct stash_search *s, const struct stash *stash)
 {
     /* The agents of other tasks pop their own stashes all the time. */
     bool is_gone = !mentions(&s->current, stash->id);
-    bool has_vanished = is_gone && !st_text_starts(stash->branch, TASK_BRANCH);
+    struct st_str branch = stash->branch;
+    bool has_vanished = is_gone && !st_git_take_own_branch(&branch, "task-");
 
     ST_AUTO(st_buf_release) struct st_buf patch = st_buf_new();
     struct st_str file = {0};

@@ -6,6 +6,7 @@
  */
 #include "api/landing/landing_hand_in.h"
 
+#include "base/git/git_branch_names.h"
 #include "base/git/git_reflog.h"
 
 #include <stdio.h>
@@ -200,7 +201,7 @@ static bool branch_has_more(struct hand_in *h, const char *branch)
 int st_hand_in_refuse_work_on_branch(strata *s, struct hand_in *h)
 {
     char branch[STRATA_TASK_SIZE + 16];
-    snprintf(branch, sizeof branch, "strata/task-%s", h->entity + 1);
+    st_git_task_branch(h->tree.root, h->entity + 1, branch, sizeof branch);
     if (strcmp(h->tree.branch, branch) == 0 || !branch_has_more(h, branch))
         return STRATA_OK;
 

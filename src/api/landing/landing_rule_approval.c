@@ -134,7 +134,8 @@ static int record_parts(strata *s, const struct st_landing_texts *texts,
     for (enum st_landing_part part = 0; part < ST_LAND_PARTS; part++) {
         const char *name = st_landing_part_names[part];
         const char *value = rule.parts[part].value;
-        bool was_in_file = before != NULL && before->parts[part].n > 0;
+        bool was_in_file = before != NULL && before->parts[part].n > 0 &&
+                           !st_str_equal(before->parts[part], ST_STR("none"));
         bool ends_exemption = before != NULL && !was_in_file && strcmp(value, "no") == 0;
         bool is_in_file = texts->parts[part] != NULL && strcmp(texts->parts[part], "none") != 0;
         bool is_new = is_in_file && (value[0] == '\0' || ends_exemption);

@@ -81,10 +81,10 @@ static enum part_source find_text(strata *s, const struct st_landing_rule *rule,
                                   const char **text)
 {
     *text = "";
-    if (strcmp(rule->parts[part].value, "no") == 0)
-        return SOURCE_EXEMPT;
-
     bool is_in_file = file_supplies(file, rule, part);
+    bool keeps_approved_sandbox = is_in_file && part == ST_LAND_CONFINE;
+    if (strcmp(rule->parts[part].value, "no") == 0 && !keeps_approved_sandbox)
+        return SOURCE_EXEMPT;
     if (!st_landing_is_on(rule, part) && !is_in_file)
         return SOURCE_NONE;
 
@@ -105,7 +105,7 @@ static enum part_source find_text(strata *s, const struct st_landing_rule *rule,
         return part == ST_LAND_REUSE_TREES ? SOURCE_NONE : SOURCE_MISSING;
 
     *text = st_arena_text(&s->arena, file->parts[part]);
-    return SOURCE_FILE;
+    return st_str_equal(file->parts[part], ST_STR("none")) ? SOURCE_EXEMPT : SOURCE_FILE;
 }
 
 /* One on each line. NULL: out of memory. */

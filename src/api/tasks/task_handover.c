@@ -9,6 +9,7 @@
 #include "api/commits/git_tree.h"
 #include "api/internal/front_agents.h"
 #include "api/tasks/task_hooks.h"
+#include "base/git/git_branch_names.h"
 #include "base/os/job_note.h"
 #include "engine/core/agent_address.h"
 #include "engine/core/stored_phrases.h"
@@ -110,7 +111,7 @@ static bool is_start_of_run(strata *s, const char *entity, const char *agent, co
         return false;
 
     char branch[STRATA_TASK_SIZE + 16];
-    snprintf(branch, sizeof branch, "strata/task-%s", entity + 1);
+    st_git_task_branch(t.root, entity + 1, branch, sizeof branch);
     st_git_tree_read_head(&t);
     return strcmp(t.branch, branch) != 0;
 }

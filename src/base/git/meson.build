@@ -5,6 +5,7 @@ library_sources += files(
   'git_ask.c',
   'git_changes.c',
   'git_command.c',
+  'git_branch_names.c',
   'git_layout.c',
   'git_listing.c',
   'git_maintenance.c',

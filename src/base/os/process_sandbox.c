@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 /* Far more than the system allows for the arguments of a program. Bytes. */
 #define FILE_SIZE_MAX (4u * 1024 * 1024)
@@ -124,4 +125,10 @@ void st_wrapped_release(struct st_wrapped *wrapped)
 {
     free(wrapped->file);
     free((void *)wrapped->words);
+}
+
+/* Root needs this capability to be root in a further user namespace; see user_namespaces(7). */
+const char *st_bubblewrap_nesting_options(void)
+{
+    return geteuid() == 0 ? "--cap-add CAP_SETFCAP" : "";
 }

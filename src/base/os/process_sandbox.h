@@ -33,5 +33,7 @@ struct st_wrapped {
 /* False with errno: the process must not start. The caller releases *out in any case. */
 bool st_process_wrap(const struct st_process *p, struct st_wrapped *out);
 void st_wrapped_release(struct st_wrapped *wrapped);
+/* Lets a sandboxed program start bubblewrap again. The words have spaces between them. */
+const char *st_bubblewrap_nesting_options(void);
 
 #endif

@@ -75,6 +75,7 @@ struct client {
         const char *option;  /* allows any command; NULL: the client does so by itself */
         const char *rivals;  /* if the person passes one of these options, that one is left out */
         const char *setting; /* NAME=VALUE that this also needs; may be NULL */
+        bool nests;          /* without the option, it starts a bubblewrap of its own */
         const char *folder;  /* it reads all that is in there, except: */
         const char *
             scratch; /* patterns for its own state there, which starts empty so that it can be written */

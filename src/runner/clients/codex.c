@@ -237,6 +237,10 @@ static void add_options(struct headless_words *argv, const struct headless_reque
                            headless_passes(request, "--dangerously-bypass-approvals-and-sandbox");
     if (!chooses_sandbox)
         headless_add_default(argv, request, "--sandbox", "workspace-write");
+
+    /* A login shell resets the PATH, and the profile that would restore it is hidden. */
+    if (request->in_default_sandbox)
+        headless_add(argv, "--config=allow_login_shell=false");
     headless_add(argv, "--add-dir");
     headless_add(argv, request->state_dir);
 }
@@ -454,6 +458,7 @@ const struct client client_codex = {
     .confined = {
         .option = "--dangerously-bypass-approvals-and-sandbox",
         .rivals = "-s --sandbox --yolo --approve-for-me",
+        .nests = true,
         .folder = "$CODEX_HOME",
         .scratch = "shell_snapshots archived_sessions worktrees version.json app-server*",
         .reads = "~/.agents",

@@ -22,6 +22,7 @@ struct headless_request {
     const char *directory;        /* where the command will run */
     bool review;                  /* it judges work, and so needs no right to edit */
     bool is_confined;             /* it may run any command */
+    bool in_default_sandbox;      /* it keeps its limits, but most of the home is hidden */
     bool only_reads;              /* it may change nothing; the client has add_reading_options */
     const char *state_dir;        /* Strata's, which a sandbox has to leave writable */
     const char *model;            /* replaces the one among the arguments; NULL: none */

@@ -3,6 +3,7 @@
 #include "runner/merge_queue/lander.h"
 
 #include "actions/output/landing_output.h"
+#include "base/git/git_branch_names.h"
 #include "base/os/process_link.h"
 #include "base/os/trace.h"
 
@@ -92,8 +93,9 @@ static const char *common_file(const json_t *a, const json_t *b)
 /* Only the tree that a run has made for the task has this branch. */
 static bool is_from_task_tree(struct land_git *g, const strata_landing *task)
 {
-    const char *branch = land_format(g, "refs/heads/strata/task-%s", task->id);
-    return st_git_is_ancestor(land_root(g), task->commit, branch);
+    char branch[STRATA_TASK_SIZE + 16];
+    st_git_task_branch(g->root, task->id, branch, sizeof branch);
+    return st_git_is_ancestor(land_root(g), task->commit, land_format(g, "refs/heads/%s", branch));
 }
 
 /* The target's commit on which the task's tree has last begun its work; "": none is known. */

@@ -284,11 +284,11 @@ struct land_checked land_check_scratch(struct lander *l, const strata_landing *t
                                        const struct land_subject *subject)
 {
     if (!l->serves_run && !l->has_warned)
-        tree_warn_of_borrowing(l->host, &l->trees, &l->rules);
+        tree_warn_of_borrowing(l->host, &l->trees);
     l->has_warned = true;
 
     struct check_run run = {.lander = l, .task = task, .subject = subject->name};
-    tree_environment_make(l->host, &l->trees, &l->rules, &run.environment);
+    tree_environment_make(l->host, &l->trees, &run.environment);
     tree_environment_add(&run.environment, land_format(&l->git, "STRATA_TASK=%s", task->id));
     struct tree_caller caller = {.goes_on = keep_turn, .arg = l, .git = land_root(&l->git)};
 

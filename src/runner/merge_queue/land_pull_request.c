@@ -5,6 +5,7 @@
 
 #include "actions/output/pull_request_output.h"
 #include "api/internal/pull_request_notes.h"
+#include "base/git/git_branch_names.h"
 #include "base/os/trace.h"
 #include "base/util/text_scan.h"
 #include "runner/merge_queue/land_notes.h"
@@ -86,7 +87,8 @@ static int name_branch(struct land_request *r)
         if (!isalnum((unsigned char)*at))
             *at = '-';
 
-    const char *name = land_format(g, "strata/%.6s/task-%s", status.workspace, task);
+    const char *prefix = st_git_branch_prefix(g->root, r->target->remote);
+    const char *name = land_format(g, "%s%.6s/task-%s", prefix, status.workspace, task);
     if (r->record.retired > 0)
         name = land_format(g, "%s_%" PRIu64, name, r->record.retired + 1);
     SET_TEXT(r->record.branch, name);

@@ -49,9 +49,8 @@ struct leftover_walk {
     bool has_kept;             /* a tree or a branch stays */
 };
 
-#define TASK_BRANCHES "refs/heads/strata/task-"
-#define LEFT_BRANCHES "refs/heads/strata/left-"
-#define LEFTOVER_BUSY "`strata run` or `strata land` is running"
+#define BRANCHES_OF_TASKS ST_GIT_OWN_BRANCHES("task-"), ST_GIT_OWN_BRANCHES("left-")
+#define LEFTOVER_BUSY     "`strata run` or `strata land` is running"
 
 void leftover_tell(struct leftover_walk *w, const char *name, const char *what,
                    enum leftover_state state, const char *why);

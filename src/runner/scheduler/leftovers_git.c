@@ -5,6 +5,7 @@
 #include "api/commits/git_run_branch.h"
 #include "api/commits/git_span.h"
 #include "api/commits/git_tree.h"
+#include "base/git/git_branch_names.h"
 #include "base/util/text_scan.h"
 #include "runner/scheduler/unused_worktrees.h"
 #include "runner/worktrees/worktree_pool.h"
@@ -81,9 +82,9 @@ static void judge_tree(struct leftover_walk *w, const char *task)
         tree.target = rules.rule.target;
 
     const char *what = "the worktree of a check";
+    st_git_task_branch(w->trees.root, task, tree.branch, sizeof tree.branch);
     if (!is_scratch(task))
-        what = host_format(w->h, "the worktree of task %s, with the branch strata/task-%s", task,
-                           task);
+        what = host_format(w->h, "the worktree of task %s, with the branch %s", task, tree.branch);
 
     if (!w->is_busy && task_tree_lock(&tree, false)) {
         judge_locked_tree(w, &tree, what);
@@ -279,7 +280,7 @@ static bool is_on_a_target(struct leftover_walk *w, json_t *targets, const struc
 static bool goes_with_its_tree(const struct leftover_walk *w, const char *name)
 {
     struct st_str task = st_str_of(name);
-    return st_take_text(&task, TASK_BRANCHES) &&
+    return st_git_take_own_branch(&task, "task-") &&
            st_is_directory(st_path_in(w->trees.dir.text, "%s", task.p).text);
 }
 
@@ -326,8 +327,8 @@ void leftover_references(struct leftover_walk *w)
 
     ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
     if (!st_git_do(tree_git_in(&caller, w->trees.root), "for-each-ref",
-                   "--format=%(refname) %(objectname) %(worktreepath)", (TASK_BRANCHES "*"),
-                   (LEFT_BRANCHES "*"), ST_LANDING_PINS, ST_GIT_KEPT)) {
+                   "--format=%(refname) %(objectname) %(worktreepath)", BRANCHES_OF_TASKS,
+                   ST_LANDING_PINS, ST_GIT_KEPT)) {
         keep(w, "refs/heads/strata/", "the branches of tasks", LEFTOVER_STAYS,
              host_format(w->h, "%s", caller.error));
         return;

@@ -2,6 +2,7 @@
 #include "api/commits/git_target.h"
 #include "runner/scheduler/leftovers.h"
 
+#include "base/git/git_branch_names.h"
 #include "base/util/text_scan.h"
 #include "runner/scheduler/unused_worktrees.h"
 
@@ -125,7 +126,8 @@ static bool keeps_landed_change(struct cleaning *c, const char *task, const char
     for (size_t i = 0; i < range.span_count; i++)
         if (strcmp(range.spans[i].to, commit) == 0)
             return !st_git_do(root_git(c), "rev-list", "-1", commit, "--not", "--exclude=strata/*",
-                              "--branches", "--remotes", "--") ||
+                              "--exclude=strata-task-*", "--exclude=strata-left-*", "--branches",
+                              "--remotes", "--") ||
                    c->caller.out.n > 0;
     return false;
 }
@@ -142,9 +144,9 @@ static const char *take_field(struct cleaning *c, struct st_str *line)
 static const char *task_of_branch(struct cleaning *c, const char *ref, uint64_t made_s)
 {
     struct st_str name = st_str_of(ref);
-    if (st_take_text(&name, LEFT_BRANCHES) && strrchr(name.p, '-') != NULL)
+    if (st_git_take_own_branch(&name, "left-") && strrchr(name.p, '-') != NULL)
         name.n = (size_t)(strrchr(name.p, '-') - name.p);
-    else if (!st_take_text(&name, TASK_BRANCHES) ||
+    else if (!st_git_take_own_branch(&name, "task-") ||
              st_exists(st_path_in(c->w.trees.dir.text, "%s", name.p).text))
         return "";
 
@@ -187,7 +189,7 @@ static void clean_references(struct cleaning *c, const char *remote)
         .args = ST_GIT_ARGS(
             "for-each-ref",
             "--format=%(objectname)\t%(refname)\t%(committerdate:unix)\t%(worktreepath)",
-            (TASK_BRANCHES "*"), (LEFT_BRANCHES "*"), ST_LANDING_PINS)};
+            BRANCHES_OF_TASKS, ST_LANDING_PINS)};
     struct st_git_call there = {
         .args = ST_GIT_ARGS("ls-remote", "--", remote, (ST_LANDING_PINS "*")), .network = true};
     if (!st_git_do_call(root_git(c), remote != NULL ? there : here)) {

@@ -193,9 +193,9 @@ int run_preflight(struct host *h, const struct work_settings *settings, bool is_
     if (settings->setup != NULL && rules.setup_when[0] != '\0')
         host_warn(h, LANDING_SETUP_WHEN_STAYS ". To remove it: strata rules --setup-when 0");
 
-    /* For `run`, its trial does this, and for each rule. */
+    /* For `run`, its trial does this. */
     if (!settings->is_run)
-        tree_warn_of_borrowing(h, &trees, &rules);
+        tree_warn_of_borrowing(h, &trees);
 
     struct own_tree t = {.s = h->s, .trees = &trees, .target = target, .rules = &rules};
 

@@ -212,6 +212,45 @@ static size_t first_with_target(const struct trial_rules *rules, size_t index)
     return first;
 }
 
+static void try_in_tree(struct trial *t)
+{
+    struct own_tree tree = tree_of(t, t->rule);
+    trial_in_tree(t, &tree);
+    task_tree_release(&tree);
+}
+
+static int show_nothing(struct trial *t, const struct trial_point *point)
+{
+    (void)t;
+    (void)point;
+    return 0;
+}
+
+/* A task may mend a check that fails anywhere, but not one that fails only in the sandbox. Under the rule
+ * --confine, nothing may run outside it. So only the default sandbox gets this comparison. */
+static void blame_default_sandbox(struct trial *t)
+{
+    struct trial_rule rule = *t->rule;
+    if (!rule.parts.wants_default_sandbox || !rule.parts.confines || t->status != 0)
+        return;
+
+    rule.parts.confines = false;
+    struct trial outside = *t;
+    outside.rule = &rule;
+    outside.failures = 0;
+    outside.show = show_nothing;
+    try_in_tree(&outside);
+    if (outside.failures > 0)
+        return;
+
+    trial_tell(t, (struct trial_point){
+                      .name = "confine",
+                      .result = TRIAL_HOPELESS,
+                      .text = "the setup, the check and the hooks pass only outside the sandbox, "
+                              "which hides your home directory and your credentials",
+                      .remedy = "allow what it needs with " SANDBOX_REMEDIES});
+}
+
 /* The targets come first, because they are quick, and may show that the run cannot start. */
 static void try_rules(struct trial *t, const struct trial_rules *rules)
 {
@@ -225,11 +264,12 @@ static void try_rules(struct trial *t, const struct trial_rules *rules)
     }
 
     for (size_t i = 0; i < rules->count && t->status == 0 && !trial_is_interrupted(); i++) {
-        struct own_tree tree = tree_of(t, &rules->list[i]);
+        size_t earlier_failures = t->failures;
         t->rule = &rules->list[i];
         if (is_usable[i])
-            trial_in_tree(t, &tree);
-        task_tree_release(&tree);
+            try_in_tree(t);
+        if (t->failures > earlier_failures && !trial_is_interrupted())
+            blame_default_sandbox(t);
     }
     t->rule = NULL;
 }

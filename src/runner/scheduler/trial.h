@@ -14,6 +14,10 @@
 #include "runner/scheduler/run.h"
 #include "runner/worktrees/task_worktree.h"
 
+#define SANDBOX_REMEDIES                                                                           \
+    "`strata rules --confine-read PATH`, `--confine-write PATH` or `--confine-env NAME`, or turn " \
+    "the sandbox off with `strata rules --no-confine`"
+
 enum trial_result {
     TRIAL_OK,
     TRIAL_WARNING,
@@ -55,7 +59,7 @@ struct trial {
     size_t failures, warnings;
     uint64_t check_ms; /* of the slowest check that has passed */
     bool hides_failures;
-    bool has_named_borrowing;
+    bool has_named_borrowing, has_named_missing_sandbox;
     int status; /* not 0: the trial is over, and the run ends with this */
 };
 

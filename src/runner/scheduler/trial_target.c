@@ -4,6 +4,7 @@
 #include "actions/output/run_branch_rules.h"
 #include "api/commits/git_run_branch.h"
 #include "api/internal/remote_ledger.h"
+#include "base/git/git_branch_names.h"
 #include "base/util/text_scan.h"
 #include "runner/host/child.h"
 #include "runner/merge_queue/forge_scripts.h"
@@ -17,8 +18,6 @@
 
 #define LOCAL_PREFIX "refs/heads/"
 #define CRYPT_FILTER "git-crypt"
-/* It stands for the branches of pull requests, and is never made. */
-#define TASK_BRANCH LOCAL_PREFIX "strata/trial"
 
 /* The first line of the last call's output; see host_format(). */
 static const char *first_line(struct trial *t, const struct own_tree *tree)
@@ -103,7 +102,9 @@ static struct trial_point try_remote(struct trial *t, const struct own_tree *tre
     const char *root = t->trees.root;
     const char *remote = tree->place.remote;
     bool has_requests = t->rule->parts.via[0] != '\0';
-    const char *branch = has_requests ? TASK_BRANCH : tree->place.branch;
+    const char *branch = tree->place.branch;
+    if (has_requests) /* this stands for their branches, and is never made */
+        branch = host_format(h, LOCAL_PREFIX "%strial", st_git_branch_prefix(root, remote));
     const char *refspec = host_format(h, "%s:%s", tree->start, branch);
 
     uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + REMOTE_MS_MAX;

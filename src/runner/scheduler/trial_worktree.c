@@ -149,7 +149,7 @@ static const char *with_wrapper_hint(struct trial_tree *t, const char *remedy)
     return host_format(
         t->h,
         "%s. It runs in the sandbox, which hides your home directory, also behind a symlink: allow "
-        "what it needs with `strata rules --confine-read PATH` or `--confine-env NAME`",
+        "what it needs with " SANDBOX_REMEDIES,
         remedy);
 }
 
@@ -173,7 +173,7 @@ static const char *with_hints(struct trial_tree *t, const char *remedy)
 static const char *remedy_of_environment(struct trial_tree *t)
 {
     const char *names = tree_own_variables(t->h, &t->trial->trees);
-    if (names == NULL || t->rules->setup[0] == '\0')
+    if (names == NULL)
         return NULL;
 
     return host_format(t->h,
@@ -229,13 +229,13 @@ static const char *remedy_of_check(struct trial_tree *t, const struct trial_poin
 {
     if (point->duration_ms >= t->rules->rule.check_timeout_ms)
         return "give it more time: strata rules --check-timeout DURATION";
-    if (t->rules->setup[0] == '\0')
-        return with_hints(
-            t, "a fresh worktree has only committed files. Install packages with `strata rules "
-               "--setup COMMAND`, and name files such as .env in .worktreeinclude");
 
     const char *remedy = "commit a fix. If the check passes in your own worktree, add what it "
                          "needs to the setup, or to .worktreeinclude";
+    if (t->rules->setup[0] == '\0')
+        remedy = "a fresh worktree has only committed files. Install packages with `strata rules "
+                 "--setup COMMAND`, and name files such as .env in .worktreeinclude";
+
     const char *removed = remedy_of_environment(t);
     if (removed != NULL)
         remedy = host_format(t->h, "%s. Otherwise, %s", removed, remedy);
@@ -603,13 +603,29 @@ static void try_in_fresh_tree(struct trial_tree *t)
 
 static void name_borrowing(struct trial_tree *t)
 {
-    const char *how = tree_borrowing(t->h, &t->trial->trees, t->rules);
+    const char *how = tree_borrowing(t->h, &t->trial->trees);
     if (how == NULL || t->trial->has_named_borrowing)
         return;
 
     t->trial->has_named_borrowing = true;
     trial_tell(t->trial,
                (struct trial_point){.name = "setup", .result = TRIAL_WARNING, .text = how});
+}
+
+static void name_missing_sandbox(struct trial_tree *t)
+{
+    if (!t->rules->wants_default_sandbox || t->rules->confines ||
+        t->trial->has_named_missing_sandbox)
+        return;
+
+    struct trial_point point = {
+        .name = "confine",
+        .result = TRIAL_WARNING,
+        .text = "the agents run without a sandbox, because bubblewrap is missing or cannot start",
+        .remedy =
+            "install it (see `strata help sandbox`), or accept this: strata rules --no-confine"};
+    t->trial->has_named_missing_sandbox = true;
+    trial_tell(t->trial, point);
 }
 
 /* Without its wrapper, no task can run, and `run` never goes on without. */
@@ -635,6 +651,7 @@ void trial_in_tree(struct trial *trial, struct own_tree *tree)
     struct trial_tree t = {
         .trial = trial, .h = trial->h, .tree = tree, .rules = &trial->rule->parts};
     name_borrowing(&t);
+    name_missing_sandbox(&t);
     if (t.rules->confines && !try_wrapper(&t))
         return;
     if (!task_tree_find_target(tree, false) || !task_tree_lock(tree, true)) {
@@ -665,7 +682,7 @@ void trial_in_tree(struct trial *trial, struct own_tree *tree)
         return;
 
     /* A check may rely on this variable, but must not act on a task that has not begun. */
-    tree_environment_make(t.h, &trial->trees, t.rules, &t.environment);
+    tree_environment_make(t.h, &trial->trees, &t.environment);
     tree_environment_add(&t.environment, "STRATA_TASK=");
     tree->caller.environment = t.environment.list;
 

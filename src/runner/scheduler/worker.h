@@ -76,7 +76,8 @@ struct worker {
     const char *author;     /* GIT_AUTHOR_NAME=..., if Git knows no name for commits; else NULL */
     const char *program;    /* the command's, as the person's PATH finds it; NULL: not found */
     uint64_t tried_wrapper; /* a checksum of the last one that has worked */
-    int link;               /* to the leader; -1: it has none */
+    bool has_named_missing_sandbox;
+    int link; /* to the leader; -1: it has none */
     uint64_t run;
     int run_fd;
     const char *checkpoint;      /* path of the file */

@@ -128,16 +128,19 @@ static struct headless_command make_command(const struct worker *w)
     (void)st_real_path(host_dir(w->h), here);
     bool in_tree = w->attempt.tree.path.text[0] != '\0';
     struct st_pathname start = in_tree ? start_dir_in_tree(&w->attempt) : w->attempt.tree.path;
-    struct headless_request request = {.client = w->settings->client,
-                                       .directory = in_tree ? start.text : here,
-                                       .review = w->attempt.is_review,
-                                       .is_confined = w->attempt.rules.confines,
-                                       .check = w->attempt.check,
-                                       .setup = w->attempt.rules.setup,
-                                       .state_dir = is_found ? state_dir : given_dir,
-                                       .model = work_agent_model(w),
-                                       .dollars_max = w->budget.dollars_max,
-                                       .arguments = w->settings->arguments};
+    const struct tree_rules *rules = &w->attempt.rules;
+    struct headless_request request = {
+        .client = w->settings->client,
+        .directory = in_tree ? start.text : here,
+        .review = w->attempt.is_review,
+        .is_confined = rules->confines && !rules->wants_default_sandbox,
+        .in_default_sandbox = rules->confines && rules->wants_default_sandbox,
+        .check = w->attempt.check,
+        .setup = rules->setup,
+        .state_dir = is_found ? state_dir : given_dir,
+        .model = work_agent_model(w),
+        .dollars_max = w->budget.dollars_max,
+        .arguments = w->settings->arguments};
     return headless_command_make(&request);
 }
 
@@ -271,12 +274,10 @@ static void describe_attempt(const struct worker *w, struct variables *v)
     v->list[v->count] = NULL;
 }
 
-/* The PATH of a tree with a set-up lacks the person's own folders, and the command may be in one. */
+/* The PATH of a tree lacks the person's own folders, and the command may be in one. */
 static void anchor_program(const struct worker *w, struct headless_command *command)
 {
-    const struct work_attempt *a = &w->attempt;
-    bool has_other_path = a->tree.is_locked && a->rules.setup[0] != '\0';
-    if (!has_other_path || w->program == NULL || w->program[0] != '/')
+    if (!w->attempt.tree.is_locked || w->program == NULL || w->program[0] != '/')
         return;
 
     free(command->argv[0]);

@@ -73,7 +73,7 @@ static bool keeps_claim(void *worker)
 static void make_environment(struct worker *w)
 {
     struct tree_environment *environment = &w->attempt.environment;
-    tree_environment_make(w->h, &w->trees, &w->attempt.rules, environment);
+    tree_environment_make(w->h, &w->trees, environment);
     if (w->author != NULL)
         tree_environment_add_identity(environment, w->author);
 }
@@ -104,6 +104,26 @@ static void tell_of_lost_prerequisite(struct worker *w, struct st_buf *advice)
                   lost.task, is, a->target);
 }
 
+static void tell_of_missing_sandbox(struct worker *w)
+{
+    const struct work_attempt *a = &w->attempt;
+    if (!a->rules.wants_default_sandbox || task_tree_is_confined(&a->tree))
+        return;
+
+    if (a->rules.confines) {
+        const char *text = "ran without a sandbox, because its worktree was made without one, and "
+                           "has unfinished work";
+        host_warn(w->h, "task %s %s", a->task.id, text);
+        remark_write(w->h->s, a->task.id, "sandbox", text);
+    } else if (!w->has_named_missing_sandbox) {
+        /* The preflight has warned. A remark for each task would crowd the others out of the report. */
+        w->has_named_missing_sandbox = true;
+        remark_write(w->h->s, a->task.id, "sandbox",
+                     "ran without a sandbox, like the rest of its run, because bubblewrap is "
+                     "missing or cannot start");
+    }
+}
+
 bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice)
 {
     struct work_attempt *a = &w->attempt;
@@ -131,6 +151,7 @@ bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice
                            task_tree_enter(&a->tree, commit, a->is_review, advice)))
         return false;
 
+    tell_of_missing_sandbox(w);
     a->git_variable = tree_git_variable(&a->environment, task_tree_lend_live_files(&a->tree));
     if (!a->is_review)
         tell_of_lost_prerequisite(w, advice);

@@ -5,9 +5,15 @@
 #include "base/os/process.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
+#include "runner/clients/client.h"
 
 #include <errno.h>
 #include <inttypes.h>
+
+/* Without --cap-drop, root could mount the system again, and write to it. */
+#define BUBBLEWRAP_START                                                                           \
+    ST_BUBBLEWRAP_PROGRAM                                                                          \
+    " --unshare-pid --unshare-ipc --cap-drop ALL --ro-bind / / --dev /dev --proc /proc"
 
 static void add_removals(const struct confinement *c, const struct confined_view *view,
                          struct st_buf *words)
@@ -52,17 +58,23 @@ static void add_own_wrapper(const struct confinement *c, const struct confined_v
     st_buf_add_item(words, ST_STR("sh"));
 }
 
-static void add_bubblewrap(const struct confined_view *view, struct st_buf *words)
+static void add_words(struct st_buf *words, const char *line)
 {
-    /* Without --cap-drop, root could mount the system again, and write to it. */
-    static const char start[] = ST_BUBBLEWRAP_PROGRAM " --unshare-pid --unshare-ipc --cap-drop ALL "
-                                                      "--ro-bind / / --dev /dev --proc /proc";
+    for (struct st_str rest = st_str_of(line); rest.n > 0;)
+        st_buf_add_item(words, st_take_until(&rest, ' '));
+}
+
+static void add_bubblewrap(const struct confinement *c, const struct confined_view *view,
+                           struct st_buf *words)
+{
     static const char *const options[] = {
         [VIEW_READS] = "--ro-bind-try", [VIEW_WRITES] = "--bind-try", [VIEW_HIDES] = "--tmpfs"};
 
     st_buf_add_item(words, ST_STR(""));
-    for (struct st_str rest = st_str_of(start); rest.n > 0;)
-        st_buf_add_item(words, st_take_until(&rest, ' '));
+    add_words(words, BUBBLEWRAP_START);
+    const struct client *client = c->command.client;
+    if (c->rules->wants_default_sandbox && client != NULL && client->confined.nests)
+        add_words(words, st_bubblewrap_nesting_options());
 
     for (size_t i = 0; i < view->count; i++) {
         const struct view_place *place = &view->places[i];
@@ -85,7 +97,7 @@ static bool add_wrapper(const struct confinement *c, struct st_buf *words)
     st_buf_add_char(words, '\0');
 
     if (strcmp(c->rules->confine, STRATA_BUBBLEWRAP) == 0)
-        add_bubblewrap(&view, words);
+        add_bubblewrap(c, &view, words);
     else
         add_own_wrapper(c, &view, words);
     return true;
@@ -153,4 +165,26 @@ bool tree_confine_try(struct tree_caller *caller, const struct task_trees *trees
     bool works = try_in(&c, st_path_in(dir.text, "outside").text);
     st_tree_remove(dir.text);
     return works;
+}
+
+/* This probe writes nothing. So a full disk cannot pass for a missing bubblewrap, and turn the sandbox off. */
+static bool bubblewrap_fails(const struct client *client)
+{
+    char line[256] = BUBBLEWRAP_START " /bin/sh -c :";
+    if (client->confined.nests)
+        (void)snprintf(line, sizeof line,
+                       BUBBLEWRAP_START " %s " ST_BUBBLEWRAP_PROGRAM
+                                        " --unshare-user --ro-bind / / /bin/sh -c :",
+                       st_bubblewrap_nesting_options());
+
+    ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
+    return tree_call(&caller, "/", (const char *const[]){"/bin/sh", "-c", line, NULL}) > 0;
+}
+
+void sandbox_choose_default(const struct client *client)
+{
+    const char *state = "";
+    if (client != NULL)
+        state = bubblewrap_fails(client) ? DEFAULT_SANDBOX_MISSING : DEFAULT_SANDBOX_WORKS;
+    out_need_memory(st_environment_set(DEFAULT_SANDBOX_VARIABLE, state));
 }

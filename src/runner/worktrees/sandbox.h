@@ -39,6 +39,9 @@ struct confinement {
     "see docs/guides/confinement.md. Or name another wrapper with `strata rules --confine-with "   \
     "COMMAND`"
 
+/* Decides whether this process, and those that it starts, use a sandbox where no rule decides. Only a
+ * named client gets one, so `client` NULL means no. */
+void sandbox_choose_default(const struct client *client);
 /* Writes the file beside the tree. If the rules do not confine, its wrapper does nothing. */
 bool tree_confine(const struct confinement *c);
 /* Whether the rules' wrapper starts, lets a process write to its tree, and stops it beside that. */

@@ -1,6 +1,7 @@
 /* task_worktree.c - making and removing the work tree of a task; see task_worktree.h. */
 #include "runner/worktrees/task_worktree.h"
 
+#include "base/git/git_branch_names.h"
 #include "base/util/text_scan.h"
 #include "runner/worktrees/worktree_pool.h"
 
@@ -40,7 +41,7 @@ static bool is_removed(int lock_fd, const char *path)
 bool task_tree_lock(struct own_tree *t, bool waits)
 {
     t->path = task_tree_file(t, "");
-    (void)snprintf(t->branch, sizeof t->branch, "strata/task-%s", t->task);
+    st_git_task_branch(t->trees->root, t->task, t->branch, sizeof t->branch);
     if (!st_directory_make_above(t->path.text, 0700))
         return tree_call_fail(&t->caller, "cannot make %s: %s", t->trees->dir.text,
                               strerror(errno));

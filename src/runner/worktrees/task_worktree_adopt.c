@@ -10,6 +10,7 @@
 
 #include "api/commits/change_record.h"
 #include "api/internal/work_elsewhere.h"
+#include "base/git/git_branch_names.h"
 #include "base/util/text_scan.h"
 
 bool task_tree_has_adopted(const struct own_tree *t, const char *commit)
@@ -59,7 +60,8 @@ static bool keep_commits(struct own_tree *t, const char *tip, const char *commit
     if (is_superseded(t, tip, commit))
         return true;
 
-    const char *branch = host_format(t->h, "strata/left-%s-%.12s", t->task, tip);
+    const char *branch = host_format(t->h, "%sleft-%s-%.12s",
+                                     st_git_branch_prefix(t->trees->root, NULL), t->task, tip);
     return st_git_do(task_root_git(t), "branch", "--force", "--no-track", branch, tip) &&
            name_kept(t, branch, advice);
 }

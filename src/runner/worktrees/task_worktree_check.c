@@ -68,7 +68,7 @@ int task_tree_check_commit(struct own_tree *t, const char *commit, char output[T
         return ST_BYPASS_UNCHECKED;
 
     struct tree_environment environment = {0};
-    tree_environment_make(t->h, t->trees, t->rules, &environment);
+    tree_environment_make(t->h, t->trees, &environment);
     tree_environment_add(&environment, host_format(t->h, "STRATA_TASK=%s", t->task));
 
     struct limited_check check = {.caller = &t->caller};

@@ -7,6 +7,7 @@
  */
 #include "runner/worktrees/task_worktree.h"
 
+#include "base/git/git_branch_names.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
 
@@ -50,7 +51,8 @@ static const char *kept_output(struct own_tree *t)
  * NULL: Git has failed. */
 static const char *make_branch(struct own_tree *t, const char *commit)
 {
-    const char *branch = host_format(t->h, "strata/left-%s-%.12s", t->task, commit);
+    const char *branch = host_format(t->h, "%sleft-%s-%.12s",
+                                     st_git_branch_prefix(t->trees->root, NULL), t->task, commit);
     if (!task_tree_is_confined(t))
         return st_git_do(task_git(t), "branch", "--force", "--no-track", branch, commit) ? branch
                                                                                          : NULL;
@@ -203,7 +205,8 @@ static const char *branch_of(struct own_tree *t, const char *commit, const char 
 
     const char *lasting = t->caller.out.p;
     if (task_tree_is_confined(t))
-        lasting = strstr(lasting, "strata/left-");
+        lasting = strstr(lasting,
+                         host_format(t->h, "%sleft-", st_git_branch_prefix(t->trees->root, NULL)));
     if (lasting == NULL || lasting[0] == '\0')
         return make_branch(t, commit);
     return host_format(t->h, "%.*s", (int)strcspn(lasting, "\n"), lasting);

@@ -3,6 +3,7 @@
 
 #include "api/commits/git_stash.h"
 #include "api/internal/front_landing.h"
+#include "base/git/git_branch_names.h"
 #include "base/os/file_replace.h"
 #include "base/util/text_scan.h"
 
@@ -87,7 +88,9 @@ static bool set_foreign_branch_aside(struct own_tree *t, const struct branch_tip
     if (!tip->is_checked_out && st_git_is_ancestor(task_root_git(t), tip->commit, t->start))
         return true;
 
-    const char *name = host_format(t->h, "strata/left-other-%s-%.12s", t->task, tip->commit);
+    const char *name =
+        host_format(t->h, "%sleft-other-%s-%.12s", st_git_branch_prefix(t->trees->root, NULL),
+                    t->task, tip->commit);
     while (st_git_has_commit(task_root_git(t), name))
         name = host_format(t->h, "%s+", name);
     if (!st_git_do(task_root_git(t), "branch", "--move", t->branch, name))

@@ -6,11 +6,10 @@
  * tells the lander that the work has them.
  */
 #include "api/internal/pull_requests.h"
+#include "base/git/git_branch_names.h"
 #include "runner/worktrees/task_worktree.h"
 
 #include <stdlib.h>
-
-#define BRANCH_PREFIX "strata/"
 
 struct request_branch {
     struct st_landing_request record;
@@ -28,8 +27,8 @@ static bool find_branch(struct own_tree *t, bool fetches, struct request_branch 
 
     bool has_branch = record->state >= ST_PULL_REQUEST_PUSHED &&
                       record->state != ST_PULL_REQUEST_MERGED && record->own[0] != '\0';
-    if (!has_branch || strcmp(record->target, t->target) != 0 ||
-        strncmp(record->branch, BRANCH_PREFIX, strlen(BRANCH_PREFIX)) != 0)
+    struct st_str name = st_str_of(record->branch);
+    if (!has_branch || strcmp(record->target, t->target) != 0 || !st_git_take_own_branch(&name, ""))
         return false;
 
     struct st_git *git = task_root_git(t);

@@ -7,6 +7,7 @@
 #include "runner/worktrees/task_worktree.h"
 
 #include "api/commits/git_tree.h"
+#include "base/git/git_branch_names.h"
 #include "base/os/file_replace.h"
 #include "base/util/text_scan.h"
 #include "runner/worktrees/worktree_pool.h"
@@ -157,7 +158,8 @@ bool task_tree_is_of_former_place(struct host *h, const struct task_trees *old, 
 /* After `git worktree repair`, only Git's entry tells. A copy of the project has that entry too. */
 static bool is_on_our_branch(struct own_tree *old, const char *tree, const char *entry)
 {
-    const char *branch = host_format(old->h, "refs/heads/strata/task-%s", old->task);
+    st_git_task_branch(old->trees->root, old->task, old->branch, sizeof old->branch);
+    const char *branch = host_format(old->h, "refs/heads/%s", old->branch);
     bool is_of_original =
         st_git_is_connected(tree) && !st_is_same_file(st_git_own_file(tree, ".").text, entry);
     uint64_t made_ns = (uint64_t)task_tree_set_ns(old, ST_TREE_READY);

@@ -52,6 +52,12 @@ bool task_tree_make_confined(struct own_tree *t, const char *start, bool is_deta
     return tree_confined_make(&c, is_detached ? NULL : branch.text, id);
 }
 
+static bool has_no_ignored_work(struct own_tree *t)
+{
+    ST_AUTO(earlier_files_release) struct earlier_files earlier = {0};
+    return task_tree_read_earlier(t, &earlier) && json_object_size(earlier.of_agents) == 0;
+}
+
 bool task_tree_confine(struct own_tree *t)
 {
     if (task_tree_is_confined(t)) {
@@ -62,8 +68,12 @@ bool task_tree_confine(struct own_tree *t)
         return true;
 
     /* The tree is older than the rule. It is made again from its branch. */
-    if (!task_tree_is_committed(t) || !task_tree_can_be_made_again(t) ||
-        !task_tree_name_left_work(t, ""))
+    bool branch_has_all = task_tree_is_committed(t) && task_tree_can_be_made_again(t);
+
+    /* Nobody has asked for the default sandbox, so it must not cost work, or stop the task. */
+    if (t->rules->wants_default_sandbox && !(branch_has_all && has_no_ignored_work(t)))
+        return true;
+    if (!branch_has_all || !task_tree_name_left_work(t, ""))
         return tree_call_fail(&t->caller,
                               "%s was created before the sandbox rule (--confine), and has work "
                               "that the branch %s lacks; an operator must commit it there",

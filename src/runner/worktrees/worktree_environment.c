@@ -2,8 +2,7 @@
  * worktree_environment.c - the environment of all that runs in a work tree of Strata.
  *
  * A person's shell often points into their own tree: an active venv, or a PATH with node_modules/.bin.
- * A command in another tree would then load the person's code. With a set-up, each tree has its own, so
- * those parts are removed. Without one, the command may need them, so they stay, with a warning.
+ * A command in another tree would then load the person's code. So those parts are removed.
  */
 #include "runner/worktrees/worktree_setup.h"
 
@@ -185,35 +184,22 @@ const char *tree_own_variables(struct host *h, const struct task_trees *trees)
     return names;
 }
 
-const char *tree_borrowing(struct host *h, const struct task_trees *trees,
-                           const struct tree_rules *rules)
+const char *tree_borrowing(struct host *h, const struct task_trees *trees)
 {
     struct own_places places;
     find_places(trees, &places);
-    if (trees_are_inside(trees, places.root))
-        return host_format(h,
-                           "Strata's worktrees are in %s, inside this project, so a check may load "
-                           "your own files; set XDG_STATE_HOME to a directory outside it",
-                           trees->dir.text);
-    if (rules->setup[0] != '\0')
+    if (!trees_are_inside(trees, places.root))
         return NULL;
 
-    const char *names = tree_own_variables(h, trees);
-    if (names == NULL)
-        return NULL;
-
-    return host_format(
-        h,
-        "your environment points into your own worktree (%s), as an active venv with an editable "
-        "install does. So a check may test your files instead of the task's, and let broken work "
-        "land. Let each worktree install its own: strata rules --setup COMMAND",
-        names);
+    return host_format(h,
+                       "Strata's worktrees are in %s, inside this project, so a check may load "
+                       "your own files; set XDG_STATE_HOME to a directory outside it",
+                       trees->dir.text);
 }
 
-void tree_warn_of_borrowing(struct host *h, const struct task_trees *trees,
-                            const struct tree_rules *rules)
+void tree_warn_of_borrowing(struct host *h, const struct task_trees *trees)
 {
-    const char *warning = tree_borrowing(h, trees, rules);
+    const char *warning = tree_borrowing(h, trees);
     if (warning != NULL)
         host_warn(h, "%s", warning);
 }
@@ -313,11 +299,12 @@ const char *tree_git_variable(struct tree_environment *environment, const char *
 }
 
 void tree_environment_make(struct host *h, const struct task_trees *trees,
-                           const struct tree_rules *rules, struct tree_environment *environment)
+                           struct tree_environment *environment)
 {
     tree_environment_release(environment);
     tree_environment_add(environment, tree_slot_setting());
     tree_environment_add(environment, "STRATA_DIR");
+    tree_environment_add(environment, DEFAULT_SANDBOX_VARIABLE);
     set_variable(environment, "STRATA_ROOT", st_str_of(trees->root));
     let_mise_trust(trees, environment);
     tree_environment_add(environment, tree_git_variable(environment, NULL));
@@ -330,8 +317,7 @@ void tree_environment_make(struct host *h, const struct task_trees *trees,
     if (is_known && !is_found)
         set_variable(environment, "STRATA_STATE_DIR", st_str_of(state_dir));
 
-    if (rules->setup[0] != '\0')
-        remove_own_places(trees, environment);
+    remove_own_places(trees, environment);
 }
 
 void tree_environment_release(struct tree_environment *environment)

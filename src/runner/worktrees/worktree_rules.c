@@ -3,9 +3,11 @@
 
 #include "actions/output/landing_output.h"
 #include "actions/output/remarks.h"
+#include "api/internal/front_rules.h"
 #include "engine/core/own_entities.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
 /* Keeps the array sorted. */
 static int insert_name(void *names, const char *name)
@@ -46,6 +48,24 @@ bool task_trees_find(struct host *h, struct task_trees *trees)
     return strata_work_tree(host_dir(h), trees->root) &&
            st_real_path(strata_state_dir(h->s), state) &&
            task_trees_dir_of(h->s, state, &trees->dir);
+}
+
+static int add_default_sandbox(strata *s, const char *task, struct tree_rules *rules)
+{
+    const char *state = getenv(DEFAULT_SANDBOX_VARIABLE);
+    if (state == NULL || state[0] == '\0' || rules->confines || !rules->rule.lands)
+        return STRATA_OK;
+
+    struct st_rule_exemptions exempt;
+    int code = st_rules_exempt(s, task, &exempt);
+    if (code != STRATA_OK || exempt.of_sandbox)
+        return code;
+
+    rules->wants_default_sandbox = true;
+    rules->confines = strcmp(state, DEFAULT_SANDBOX_WORKS) == 0;
+    if (rules->confines)
+        rules->confine = STRATA_BUBBLEWRAP;
+    return STRATA_OK;
 }
 
 int tree_rules_read(strata *s, const char *task, const char *run_setup, struct tree_rules *rules)
@@ -89,6 +109,10 @@ int tree_rules_read(strata *s, const char *task, const char *run_setup, struct t
         *texts[i] = st_arena_text(&rules->texts, st_str_of(*texts[i]));
         out_need_memory(*texts[i] != NULL);
     }
+
+    code = add_default_sandbox(s, task, rules);
+    if (code != STRATA_OK)
+        return code;
 
     json_auto_t *failures = json_object();
     code = remarks_find_fresh_failures(s, rules->rule.target, failures);

@@ -28,12 +28,18 @@ bool task_trees_dir_of(strata *s, const char *state, struct st_pathname *dir);
 /* A new array with the sorted names in a directory. */
 json_t *tree_names_in(const char *dir);
 
+/* A run of a named client sets this variable for its jobs and its merge queue; see sandbox_choose_default(). */
+#define DEFAULT_SANDBOX_VARIABLE "STRATA_RUN_SANDBOX"
+#define DEFAULT_SANDBOX_WORKS    "works"
+#define DEFAULT_SANDBOX_MISSING  "missing"
+
 /* A copy of a task's rule of landing. "" when there is nothing; see strata_landing_settings. */
 struct tree_rules {
     strata_landing_rule rule;
     const char *setup, *setup_when, *folder, *message;
     unsigned check_retries, check_jobs;
     bool confines;
+    bool wants_default_sandbox; /* no rule decides; it then `confines` if bubblewrap works */
     const char *confine, *confine_read, *confine_write, *confine_env;
     const char *guard, *guard_existing;
     const char *from, *via;
@@ -137,10 +143,10 @@ struct tree_environment {
     struct st_arena texts;
 };
 
-/* Replaces *environment, which is zeroed or was made before. With a set-up, it removes what points into
+/* Replaces *environment, which is zeroed or was made before. It removes what points into
  * the person's tree. */
 void tree_environment_make(struct host *h, const struct task_trees *trees,
-                           const struct tree_rules *rules, struct tree_environment *environment);
+                           struct tree_environment *environment);
 /* The setting is borrowed. */
 void tree_environment_add(struct tree_environment *environment, const char *setting);
 /* For a Git that knows no name. `author` is "GIT_AUTHOR_NAME=...", and is borrowed; NULL: Strata. */
@@ -149,15 +155,12 @@ void tree_environment_add_identity(struct tree_environment *environment, const c
 const char *tree_git_variable(struct tree_environment *environment, const char *setting);
 void tree_environment_release(struct tree_environment *environment);
 
-/* The search paths from which a rule with a set-up removes entries: "PATH,
- * VIRTUAL_ENV", or NULL. See host_format(). */
+/* The search paths from which entries are removed: "PATH, VIRTUAL_ENV", or NULL. See host_format(). */
 const char *tree_own_variables(struct host *h, const struct task_trees *trees);
 /* Says how commands in a tree would reach the person's files, and what to do. NULL: they would not.
  * See host_format(). */
-const char *tree_borrowing(struct host *h, const struct task_trees *trees,
-                           const struct tree_rules *rules);
-void tree_warn_of_borrowing(struct host *h, const struct task_trees *trees,
-                            const struct tree_rules *rules);
+const char *tree_borrowing(struct host *h, const struct task_trees *trees);
+void tree_warn_of_borrowing(struct host *h, const struct task_trees *trees);
 
 /* --- worktree_port_slot.c ------------------------------------------------------------------------------ */
 

@@ -3,7 +3,6 @@
 import json
 import os
 import pty
-import re
 import subprocess
 import time
 import unittest
@@ -111,8 +110,7 @@ class WithClients(World):
 
 class Runs(WithClients):
     def tree_of(self, task: int) -> Path:
-        trees = self.sh("git worktree list --porcelain")
-        return Path(re.findall(rf"worktree (.*)\n.*\nbranch refs/heads/strata/task-{task}\b", trees)[0])
+        return next(self.home.glob(f".local/state/strata/trees/*/{task}")).resolve()
 
     def finishes_a_plan(self, words: str, shell: Shell, write: Write, commits: bool = True, is_confined: bool = True,
                         comment: Move = None) -> None:
@@ -191,7 +189,7 @@ class Runs(WithClients):
         self.assertLess(spent - spent / steps, 0.0001)
 
     def test_claude_leaves_no_server_and_does_not_wait_for_one(self) -> None:
-        self.sh("strata add one")
+        self.sh("strata add one && script -qec 'strata rules --no-confine' /dev/null")  # the test needs a process id
         run = self.begin(self.claude() + " -- --allowedTools=Bash")
         self.hears(run)
         self.does(run, ("Bash", {"command": "tail -f /dev/null", "run_in_background": True, "timeout": 1000}))

@@ -102,13 +102,14 @@ END
     python -c 'import app'
 }
 
-@test "without a set-up, run warns of the person's venv" {
+@test "without a set-up, the check does not use the person's venv either" {
     in_active_venv
     add_tasks 1
-    agent 'touch part'
-    night 0
-    has "$stderr" VIRTUAL_ENV
+    agent 'echo "broken(" >>"$(git ls-files src | head -n 1)"'
+    night 1 --attempts 1
+    has "$stderr" "removed from PATH, VIRTUAL_ENV"
     has "$stderr" --setup
+    python -c 'import app'
 }
 
 @test "in a subfolder, rules offers --folder, and with it all starts there" {

@@ -136,3 +136,24 @@ conflict() { # conflict AGENT PERSON DECISION
     has "$("$STRATA" show 1)" "$branch"
     has "$(cat "$TOP/brief")" "are on the branch $branch"
 }
+
+@test "a branch named strata stops no run, and a task keeps its branch when that one goes" {
+    git branch strata
+    git pack-refs --all
+    add_tasks 1
+    agent 'git branch --show-current >>"$TOP/branches"; echo work >"part-$N"; git add -A; git commit -qm part; [ "$N" = 2 ]'
+    night 1 --attempts 1
+    git branch -D strata
+    person 0 reopen 1
+    night 0
+    same "$(git show main:part-1 main:part-2 | xargs)" "work work"
+    same "$(sort -u "$TOP/branches")" strata-task-1
+
+    git switch -qc strata
+    person 0 rules --land strata
+    strata add second
+    agent 'touch second'
+    night 0
+    git cat-file -e strata:second
+    same "$(git branch --format='%(refname:short)' | xargs)" "main strata"
+}

@@ -8,6 +8,7 @@ command_tests += {'tree-confined': files('confined.bats')}
 command_tests += {'tree-confined-client': files('confined_client.bats')}
 command_tests += {'tree-confined-home': files('confined_home.bats')}
 command_tests += {'tree-confined-recipes': files('confined_recipes.bats')}
+command_tests += {'tree-default-sandbox': files('default_sandbox.bats')}
 command_tests += {'tree-dependencies': files('dependencies.bats')}
 command_tests += {'tree-pool': files('pool.bats')}
 command_tests += {'tree-state': files('state.bats')}

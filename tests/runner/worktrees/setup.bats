@@ -128,20 +128,18 @@ cp installed "$TOP/seen"'
     same "$(cat needs file | paste -sd,)" both,start
 }
 
-@test "with a set-up, nothing points into the person's tree; without one, land warns" {
+@test "nothing points into the person's tree, with or without a set-up" {
     mkdir -p tools "$TOP/venv/bin" "$TOP/venv/lib/python3.11/site-packages"
     echo "$(pwd -P)/src" >"$TOP/venv/lib/python3.11/site-packages/__editable__.app.pth"
     export VIRTUAL_ENV=$TOP/venv PATH=$TOP/venv/bin:$PWD/tools:$PATH PYTHONPATH=$PWD/src:/elsewhere OWN_FILE=$PWD/file
-    hand_in 'touch a' && try 0 land
-    has "$stderr" "(PATH, VIRTUAL_ENV, PYTHONPATH)"
-    has "$stderr" "strata rules --setup"
-
     note='echo "${VIRTUAL_ENV-none} $PYTHONPATH $OWN_FILE $(echo "$PATH" | grep -c -e /tools -e /venv)" >>"$TOP/seen"'
-    person 0 rules --setup "$note" --check "$note"
+    person 0 rules --check "$note"
+    hand_in 'touch a' && try 0 land
+
+    person 0 rules --setup "$note"
     printf '#!/bin/sh\n%s\ntouch b\n' "$note" >tools/solve && chmod +x tools/solve
     add_tasks 1
     try 0 run -- solve
-    hasnt "$stderr" "points into"
     same "$(sort -u "$TOP/seen")" "none /elsewhere $PWD/file 0"
     [ "$(wc -l <"$TOP/seen")" -ge 4 ]
 }

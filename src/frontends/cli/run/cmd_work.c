@@ -222,6 +222,9 @@ static int cmd_work(struct cli *c)
     struct work_settings settings = work_settings_of(c);
     struct run_screen screen = {.c = c, .settings = &settings};
     settings.display = run_display_on(&screen);
+    if (!cli_given(c, &opt_work_link))
+        sandbox_choose_default(settings.client);
+
     if (cli_given(c, &opt_work_try))
         return only_try(c, &settings);
     if (cli_given(c, &opt_work_dry_run))

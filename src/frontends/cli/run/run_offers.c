@@ -1,6 +1,7 @@
 /* run_offers.c - see run_offers.h. <state>/work/offered has a line for each rule that was offered. */
 #include "frontends/cli/run/run_offers.h"
 
+#include "api/internal/front_rules.h"
 #include "runner/scheduler/preflight.h"
 
 #include <sys/param.h>
@@ -27,6 +28,13 @@ static bool note_offer(struct cli *c, const char *rule)
     return true;
 }
 
+static int change_rule(struct cli *c, strata_landing_change change)
+{
+    change.size = sizeof change;
+    int code = strata_landing_rule_set(c->s, &change);
+    return code == STRATA_OK ? 0 : cli_fail(c, code);
+}
+
 /* The sandbox hides SSH keys and other repositories on this machine. */
 static bool has_private_submodule(struct tree_caller *caller, const char *root)
 {
@@ -36,6 +44,10 @@ static bool has_private_submodule(struct tree_caller *caller, const char *root)
 
 bool run_wants_sandbox(struct cli *c)
 {
+    struct st_rule_exemptions exempt;
+    if (st_rules_exempt(c->s, NULL, &exempt) != STRATA_OK || exempt.of_sandbox)
+        return false;
+
     struct task_trees trees;
     struct tree_rules rules = {.confines = true, .confine = STRATA_BUBBLEWRAP};
     ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
@@ -60,6 +72,8 @@ bool run_wants_sandbox(struct cli *c)
             "But a submodule needs SSH or a local path, which only --confine-read would allow.");
     say_put(stderr, "Sandbox the agents?");
     enum cli_answer answer = breaks_setup ? cli_confirm_in_time() : cli_recommend_in_time();
+    if (answer == CLI_ANSWER_NO)
+        (void)change_rule(c, (strata_landing_change){.confine = "none"});
     return answer == CLI_ANSWER_YES;
 }
 
@@ -82,13 +96,6 @@ static bool read_rule(struct cli *c, strata_landing_settings *now)
     *now = (strata_landing_settings){.size = sizeof *now};
     return run_may_ask(c) && strata_landing_settings_get(c->s, NULL, now) == STRATA_OK &&
            now->rule.lands && now->rule.known;
-}
-
-static int change_rule(struct cli *c, strata_landing_change change)
-{
-    change.size = sizeof change;
-    int code = strata_landing_rule_set(c->s, &change);
-    return code == STRATA_OK ? 0 : cli_fail(c, code);
 }
 
 /* A team with a rules file decides about the sandbox there. */
