@@ -51,8 +51,14 @@ END
     chmod +x "$TOP/agent"
 }
 
+# For a fake client that reports through files in $TOP, which the default sandbox hides.
+without_sandbox() {
+    person 0 rules --no-confine
+}
+
 # Puts a `claude` on the PATH that changes a file, and reports this cost.
 paid_client() { # paid_client DOLLARS
+    without_sandbox
     agent 'echo work >"task-$T"'
     echo "echo '{\"type\":\"result\",\"is_error\":false,\"result\":\"Done.\",\"total_cost_usd\":$1}'" >>"$TOP/agent"
     mkdir -p "$TOP/clients"

@@ -23,7 +23,7 @@ setup() {
     person 0 rules --confine-with 'my wrapper'
     same "$(cat "$HOME"/.local/state/strata/landing/*/2d06800538d394c2.confine)" 'my wrapper'
 
-    person 0 rules --no-confine --confine-read 0 --confine-write 0 --confine-env 0 --guard 0 --guard-existing 0
+    person 0 rules --confine-with 0 --confine-read 0 --confine-write 0 --confine-env 0 --guard 0 --guard-existing 0
     try 0 rules --json
     json '.data[0].landing | keys == ["check", "check_timeout_ms", "checks", "known", "lands", "method", "target"]'
 }

@@ -53,7 +53,7 @@ function repository() {
   writeFileSync(join(w.home, 'bin/claude'), CLIENT, { mode: 0o755 });
   writeFileSync(join(w.home, '.gitconfig'), '[user]\nname = t\nemail = t@example.org\n');
   shell(w, 'git init -qb main && printf "adult 12\\nchild 6\\n" >prices && git add prices && git commit -qm start');
-  w.type(`strata rules --land main --check 'echo "all is well ${MARKUP}"'`);
+  w.type(`strata rules --land main --no-confine --check 'echo "all is well ${MARKUP}"'`);
   return w;
 }
 

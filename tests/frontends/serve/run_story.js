@@ -55,7 +55,7 @@ export function shop() {
   writeFileSync(join(w.home, 'bin/claude'), CLIENT, { mode: 0o755 });
   writeFileSync(join(w.home, '.gitconfig'), '[user]\nname = t\nemail = t@example.org\n');
   execSync('git init -qb main && git commit -q --allow-empty -m start && mkfifo "$HOME/gate"', w.options);
-  w.type('strata rules --land main');
+  w.type('strata rules --land main --no-confine');
   return w;
 }
 

@@ -27,7 +27,7 @@ class Transcripts(WithClients):
         self.sh("strata add one")
         run = self.begin(words)
         self.hears(run)
-        tree = Path(self.sh("git worktree list --porcelain | grep -B2 task-1 | head -1").split(" ", 1)[1])
+        tree = next(self.home.glob(".local/state/strata/trees/*/1"))
         self.does(run, write(tree / "part.txt", "work\n"))
         self.does(run, shell("sh check.sh"))
         self.model.moves.put("All is done.\nGood night.")

@@ -98,6 +98,7 @@ echo '{"type":"result","is_error":false,"result":"ok","permission_denials":[{"to
 END
     chmod +x "$TOP/clients/claude"
     PATH=$TOP/clients:$PATH
+    without_sandbox
     try 1 run claude
 
     local told="was denied \`npm install zod\`; to allow that: strata run claude -- '--allowedTools=Bash(npm install zod:*)'"
@@ -117,6 +118,7 @@ END
         'npm install zod 2>&1 | tail -5' 'cd test && node -e "a; f()" | tail -5' 'for a in b; do c; done' >"$TOP/result"
     printf '#!/bin/sh\n[ -z "$STRATA_TASK" ] || { cat >/dev/null; cat "$TOP/result"; }\n' >"$TOP/clients/claude"
     chmod +x "$TOP/clients/claude"
+    without_sandbox
     PATH=$TOP/clients:$PATH try 1 run claude
 
     has "$(strata pending)" "-- $(printf "'--allowedTools=Bash(%s:*)' " 'npm install zod' 'tail -5' 'node -e' COMMAND)(or"

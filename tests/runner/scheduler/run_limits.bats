@@ -155,6 +155,7 @@ if [ -n "$STRATA_REVIEW" ]; then "$STRATA" accept "$STRATA_TASK" >&2; else touch
 END
     chmod +x "$TOP/bin/claude"
     PATH=$TOP/bin:$PATH
+    without_sandbox
     strata add one -c a --review
     strata add two -c b
     strata add three -c c

@@ -74,6 +74,7 @@ lives() { # lives NAME
     use_fake_clock
     fake_program claude 'echo "$CLAUDE_CODE_DISABLE_BACKGROUND_TASKS" >work; '"$RESULT"'
         echo "{\"type\":\"system\",\"subtype\":\"hook_response\"}"; '"$outlast_timeout; exit 1"
+    without_sandbox
     try 0 run claude --attempts 1 --silence 10h --term 10h
     same "$(git show main:work)" 1
 }

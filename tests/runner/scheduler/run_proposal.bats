@@ -76,7 +76,9 @@ has_no_rule() {
     has "$output" "Sandbox the agents?"
     answering y 0 run --try -- true
     [[ $output != *Sandbox* ]]
+    has "$(strata rules)" "confine: none"
 
+    person 0 rules --confine-with 0
     rm .git/strata/work/offered
     answering y 0 run --try -- true
     try 0 rules --json

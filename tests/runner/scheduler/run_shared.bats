@@ -200,6 +200,7 @@ landed_code_arrives() {
     jq -nc '{type: "result", is_error: false, result: "No.",
         permission_denials: [{tool_name: "Bash", tool_input: {command: "make"}}]}' >"$TOP/result"
     fake_program claude '[ -z "$STRATA_TASK" ] || echo stuck >>notes.md; cat "$TOP/result"'
+    without_sandbox
     try 1 run claude
     has "$output" "not committed: notes.md"
     has "$(strata pending)" "tried again"

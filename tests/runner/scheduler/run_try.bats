@@ -138,19 +138,10 @@ has_no_trial_tree() {
     trial 0 --setup true
 }
 
-@test "an environment that points into the person's tree: a warning, or removed for a set-up" {
+@test "an environment that points into the person's tree is removed, and a failed check says so" {
     export PYTHONPATH=$PWD/src
     mkdir src
-    trial 0
-    point setup warning PYTHONPATH
-    night 0 --try
-    [[ $output == *"The run would work, but read the warning above." ]]
-    night 0
-    [[ $stderr == *"warning: "*PYTHONPATH* ]]
-    try 0 work --trees --wait 0s --agent ann -- "$TOP/agent"
-    [[ $stderr == *"warning: "*PYTHONPATH* ]]
-
-    person 0 rules --setup true --check 'test -z "$PYTHONPATH"'
+    person 0 rules --check 'test -z "$PYTHONPATH"'
     trial 0
     person 0 rules --check 'test -n "$PYTHONPATH"'
     trial 1

@@ -113,6 +113,7 @@ race_of_three() { # race_of_three SCRIPT_OF_THAT_AGENT
     mkdir "$TOP/bin"
     agent 'cat >"$TOP/brief"; echo "{\"type\":\"system\",\"session_id\":\"s\"}"; touch work; [ "$N" = 2 ]'
     cp "$TOP/agent" "$TOP/bin/claude"
+    without_sandbox
     PATH=$TOP/bin:$PATH try 0 run claude
     has "$(cat "$TOP/brief")" "This is a later attempt"
     run ! grep session_id "$TOP/brief"

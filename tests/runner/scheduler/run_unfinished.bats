@@ -23,6 +23,7 @@ agent_is() { # agent_is CLIENT
         esac
         echo "{\"type\":\"result\",\"is_error\":false,\"result\":\"\",\"stop_reason\":\"$reason\"}"'
     agent_is claude
+    without_sandbox
     try 0 run claude --retry-in 10ms
     same "$(xargs <"$EFFECTS")" "1 1 2"
     same "$(git show main:checkout)" cart

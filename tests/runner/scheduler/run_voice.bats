@@ -9,6 +9,7 @@ load ../../support/run
 
 setup() {
     in_landing_repository
+    without_sandbox
 }
 
 # The script becomes the client. It finds the brief in $HEARD, and has the functions of voice_tour.bash.

@@ -140,7 +140,6 @@ conflict() { # conflict AGENT PERSON DECISION
 @test "a branch named strata stops no run, and a task keeps its branch when that one goes" {
     git branch strata
     git pack-refs --all
-    add_tasks 1
     agent 'git branch --show-current >>"$TOP/branches"; echo work >"part-$N"; git add -A; git commit -qm part; [ "$N" = 2 ]'
     night 1 --attempts 1
     git branch -D strata
