@@ -185,6 +185,7 @@ int strata_open(const char *dir, const strata_options *options, strata **out, st
     s->file_text = st_file_merged_text;
     s->take_fetched = st_sync_take_fetched;
     s->name_uncommitted = st_uncommitted_names;
+    s->refuse_ignored_sources = st_ignored_sources_refuse_once;
     s->task_hooks = &task_hooks;
     s->screening = st_screening_default();
     s->git_host = &st_lib_git_host;

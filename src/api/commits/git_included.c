@@ -9,25 +9,18 @@ static void list_included(const struct st_tree_state *state, struct st_buf *name
 {
     for (struct st_str rest = st_tree_state_text(state, ST_TREE_READY); rest.n > 0;) {
         struct st_str entry = st_take_until(&rest, '\0');
-        if (st_take_text(&entry, "!"))
+        bool is_folder = entry.n > 0 && entry.p[entry.n - 1] == '/';
+        if (!is_folder && st_take_text(&entry, "!"))
             st_buf_add(names, entry.p, entry.n + 1);
     }
 }
 
-static bool is_folder(struct st_str entry)
+static bool is_listed(struct st_str names, struct st_str name)
 {
-    return entry.n > 0 && entry.p[entry.n - 1] == '/';
-}
-
-/* The entry for the file, or for a folder above it. Empty: there is none. */
-static struct st_str find_entry(struct st_str names, struct st_str name)
-{
-    while (names.n > 0) {
-        struct st_str entry = st_take_until(&names, '\0');
-        if (is_folder(entry) ? st_text_starts(name, entry.p) : st_str_equal(entry, name))
-            return entry;
-    }
-    return (struct st_str){0};
+    while (names.n > 0)
+        if (st_str_equal(st_take_until(&names, '\0'), name))
+            return true;
+    return false;
 }
 
 /* A base may have left the target since, but it is not the task's work either. */
@@ -49,16 +42,14 @@ static enum st_code refuse_first(struct st_git *g, struct st_str log, struct st_
     while (log.n > 0) {
         struct st_str entry = st_take_until(&log, '\0');
         (void)st_take_text(&entry, "\n");
-        struct st_str listed = find_entry(included, entry);
-        const char *kind = is_folder(listed) ? "in a directory that the setup created"
-                                             : "a private file from .worktreeinclude";
         if (st_take_text(&entry, "/"))
             commit = entry;
-        else if (listed.n > 0)
-            return st_fail(g->fault, ST_CONFLICT,
-                           "a commit adds %.80s, %s. Undo it with "
-                           "`git reset %.*s~`, which keeps all files, and commit only the others",
-                           entry.p, kind, (int)commit.n, commit.p);
+        else if (is_listed(included, entry))
+            return st_fail(
+                g->fault, ST_CONFLICT,
+                "a commit adds %.80s, a private file from .worktreeinclude. Undo it with "
+                "`git reset %.*s~`, which keeps all files, and commit only the others",
+                entry.p, (int)commit.n, commit.p);
     }
     return ST_OK;
 }

@@ -19,8 +19,8 @@
 
 enum st_tree_part {
     /* Set once the setup has ended. It lists the files that the setup left, each with a NUL behind it. An entry
-     * that ends with "/" is a whole folder that Git ignored. One that begins with "!" is an included file, or a
-     * folder that the setup has created; no commit may add those. */
+     * that ends with "/" is a whole folder that Git ignored. One that begins with "!" is an included file, which
+     * no commit may add, or a folder that the setup has created. */
     ST_TREE_READY,
     /* What ST_TREE_READY was, while a worktree that has lost its repository is rebuilt. */
     ST_TREE_PARKED,

@@ -17,5 +17,9 @@ int st_uncommitted_each(strata *s, int (*visit)(void *arg, const struct st_uncom
                         void *arg);
 /* Those that are not recorded, as "a.c, b.c and 3 more", or "". Lent. */
 int st_uncommitted_files(strata *s, const char **names);
+/* The same for the source files that an agent has written into a worktree of `run`, and that Git ignores. */
+int st_ignored_sources(strata *s, const char **names);
+/* In Git's directory of that worktree: a hand-in has found some, and has told the agent. */
+#define ST_IGNORED_SOURCES_TOLD "strata-ignored"
 
 #endif

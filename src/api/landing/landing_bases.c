@@ -1,6 +1,7 @@
 /* landing_bases.c - on which commits of the target a task's work stands; see landing_hand_in.h. */
 #include "api/landing/landing_hand_in.h"
 
+#include "api/commits/git_harm.h"
 #include "api/commits/git_stale.h"
 
 /* The query borrows from the state. */
@@ -60,6 +61,10 @@ void st_hand_in_find_bases(strata *s, struct hand_in *h)
     h->bases.left_out_count = is_found ? work.left_out_count : 0;
     bool may_have_several = !is_found || work.count > 1;
     h->as_one |= may_have_several && state.parts[ST_TREE_AS_ONE].is_set;
+
+    /* The agent may have removed a secret again, and the sum of its commits then lacks it. */
+    if (may_have_several && !h->as_one)
+        h->as_one = !st_git_is_harmless(&t->git, t->head, h->place.ref);
 
     bool is_of_run = st_hand_in_is_own_tree_of_run(h);
     bool may_have_parts = is_of_run ? !stands_on_first_base : strcmp(fork, t->head) == 0;

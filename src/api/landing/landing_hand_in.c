@@ -6,8 +6,10 @@
  */
 #include "api/landing/landing_hand_in.h"
 
+#include "api/commits/git_harm.h"
 #include "api/commits/git_included.h"
 #include "api/commits/git_markers.h"
+#include "api/commits/git_nested.h"
 #include "api/commits/git_stash.h"
 #include "api/commits/git_target.h"
 #include "api/facts/facts.h"
@@ -38,7 +40,9 @@ static bool is_tree_of_run(struct hand_in *h)
 
 bool st_hand_in_is_own_tree_of_run(struct hand_in *h)
 {
-    return is_tree_of_run(h) && strcmp(strrchr(h->tree.root, '/') + 1, h->entity + 1) == 0;
+    /* For a reused worktree, the task's name is a link. */
+    struct st_pathname own = st_path_in(h->tree.root, "../%s", h->entity + 1);
+    return is_tree_of_run(h) && st_is_same_file(own.text, h->tree.root);
 }
 
 /* --- uncommitted files ------------------------------------------------------------------------ */
@@ -58,6 +62,19 @@ static int refuse_uncommitted(strata *s, struct hand_in *h)
                               "nothing was recorded, and %s is still yours. Commit the files that "
                               "belong to it, add generated ones to .gitignore, and try again",
                               h->entity + 1);
+}
+
+/* A worktree of `run` goes when its task has landed, with all that no commit can hold. */
+static int refuse_work_beside_commit(strata *s, struct hand_in *h)
+{
+    if (!h->lands || h->is_revert || !st_hand_in_is_own_tree_of_run(h))
+        return STRATA_OK;
+
+    struct st_git git;
+    st_git_init_at(&git, ST_GIT_FOR_LANDING, h->tree.root, &h->tree.fault);
+    if (st_git_refuse_nested_work(&git, h->tree.root) != ST_OK)
+        return st_lib_fault(s, &h->tree.fault);
+    return s->refuse_ignored_sources(s, h->tree.root);
 }
 
 /* --- the commit ------------------------------------------------------------------------------- */
@@ -257,6 +274,10 @@ static int pin(strata *s, struct hand_in *h)
     const char *remote = h->place.remote;
     if (remote[0] == '\0' || st_tree_is_confined(h->tree.root))
         return STRATA_OK;
+    if (!st_git_is_harmless(&h->tree.git, h->tree.head, h->place.ref)) {
+        st_lib_notice(s, ST_GIT_HARM_STAYS);
+        return STRATA_OK;
+    }
 
     const char *const args[] = {"push", "--quiet", "--no-follow-tags", "--", remote, name, NULL};
     struct st_git_call push = {.args = args, .network = true};
@@ -362,6 +383,8 @@ static int refuse_code_in_own_tree(strata *s, struct hand_in *h)
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
     int code = s->name_uncommitted(s, &names);
     find_target(h);
+    if (code == STRATA_OK)
+        code = refuse_work_beside_commit(s, h);
     if (code != STRATA_OK)
         return code;
     if (names.n == 0 && target_has_head(h))
@@ -495,7 +518,9 @@ static int refuse_moved_copy(strata *s, const struct hand_in *h)
 
 static int take(strata *s, struct hand_in *h, const char *revision)
 {
-    int code = find_commit(s, h, revision);
+    int code = h->in_git ? refuse_work_beside_commit(s, h) : STRATA_OK;
+    if (code == STRATA_OK)
+        code = find_commit(s, h, revision);
     if (code != STRATA_OK || h->tree.head[0] == '\0')
         return code;
 

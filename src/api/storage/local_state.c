@@ -111,7 +111,7 @@ static const struct st_local_row in_git[] = {
      "The [links that Strata follows](../internals/followed-links.md), and a [guard against commits](share.md#commits-in-the-home)."},
     {"strata-hooks* strata-guard strata-told strata-wrote strata-restored strata-reset strata-first-write strata-written-index", ST_OMIT, ST_NO_TEXT,
      "The marks of the [Git hooks](git.md#the-hooks)."},
-    {"strata-landing/ strata-setup strata-submodules strata-checked strata-included strata-installed* strata-single-use", ST_OMIT, ST_NO_TEXT,
+    {"strata-landing/ strata-setup strata-submodules strata-ignored strata-checked strata-included strata-installed* strata-single-use", ST_OMIT, ST_NO_TEXT,
      "Notes of the merge queue and of `run`."},
     {"strata-conflicts/ strata.replaced-*/ .strata-restoring/", ST_OMIT, ST_UNREACHED,
      "Conflicted files during a worktree's setup; the states that `restore` has replaced or is unpacking."},

@@ -4,6 +4,7 @@ core_sources += files(
   'file_verdict.c',
   'ignore_lines.c',
   'original_names.c',
+  'work_names.c',
 )
 
 library_sources += files(

@@ -471,6 +471,7 @@ static void update_shared_folder(struct land_job *job)
 
 static struct land_step_event move_target(struct land_job *job)
 {
+    job->target.work_dir = job->task->dir;
     switch (land_target_move(job->git, job->scratch, &job->target, job->merge.result.text)) {
     case LAND_MOVED:
         land_point("land:moved");

@@ -20,23 +20,30 @@
 
 /*
  * A shell does the steps, because it goes on to their end if the lander is killed. It keeps the guard
- * until then. Its input has the entries that the index gets first (see land_edits.h). The second
+ * until then. Its input has the entries that the index gets first (see land_edits.h). The base gets them
+ * too, or Git would refuse to leave a file that is no longer tracked. The second
  * read-tree is for files whose times have changed, but not their bytes.
  */
 static const char move_script[] =
     "trap '' TERM PIPE\n"
     "pipe=$1 branch=$2 base=$3 result=$4 stages=$5 why=$6\n"
     "[ -p \"$pipe\" ] || mkfifo \"$pipe\" || exit\n"
-    "exec 8<&0\n"
+    "from=$base\n"
+    "[ -z \"$stages\" ] || from=$(\n"
+    "    export GIT_INDEX_FILE=\"$pipe.index\"\n"
+    "    rm -f \"$GIT_INDEX_FILE.lock\"\n"
+    "    cat >\"$pipe.stages\" && git read-tree \"$base\" &&\n"
+    "        git update-index -z --index-info <\"$pipe.stages\" && git write-tree\n"
+    ") || exit\n"
     "git update-ref -m \"$why\" --stdin <\"$pipe\" | {\n"
     "    exec 9>\"$pipe\"\n"
     "    printf 'start\\nupdate %s %s %s\\nprepare\\n' \"$branch\" \"$result\" \"$base\" >&9\n"
     "    read -r started && read -r prepared || exit\n"
     "    [ \"$(git symbolic-ref --quiet HEAD)\" = \"$branch\" ] || exit\n"
-    "    [ -z \"$stages\" ] || git update-index -z --index-info <&8 || exit\n"
-    "    git read-tree -m -u \"$base\" \"$result\" 2>/dev/null || {\n"
+    "    [ -z \"$stages\" ] || git update-index -z --index-info <\"$pipe.stages\" || exit\n"
+    "    git read-tree -m -u \"$from\" \"$result\" 2>/dev/null || {\n"
     "        git update-index -q --refresh >/dev/null\n"
-    "        git read-tree -m -u \"$base\" \"$result\"\n"
+    "        git read-tree -m -u \"$from\" \"$result\"\n"
     "    } || exit\n"
     "    echo commit >&9\n"
     "    read -r committed\n"
@@ -113,7 +120,7 @@ enum land_moved land_checkout_move(struct land_git *g, const struct land_scratch
                                    const char *result)
 {
     ST_AUTO(st_buf_release) struct st_buf stages = {.alloc = g->out.alloc};
-    enum land_moved clear = land_edits_look(g, tree, target->tip.text, result, &stages);
+    enum land_moved clear = land_edits_look(g, scratch, target, tree, result, &stages);
     if (clear != LAND_MOVED)
         return clear;
 

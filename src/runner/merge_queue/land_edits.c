@@ -4,8 +4,10 @@
 #include "api/internal/run_sharing.h"
 #include "base/git/git_changes.h"
 #include "base/os/file_replace.h"
+#include "base/util/text_scan.h"
 #include "engine/merge/checkboxes.h"
 #include "engine/merge/line_merge.h"
+#include "runner/worktrees/worktree_setup.h"
 
 #include <stdlib.h>
 
@@ -288,10 +290,64 @@ static bool look_at_batch(struct edit_search *e, const struct changed_file *file
     return true;
 }
 
-enum land_moved land_edits_look(struct land_git *g, const char *tree, const char *base,
+/* --- files that only leave Git ---------------------------------------------------------------- */
+
+/* Those of the paths that the rules in `dir` ignore. Each has a NUL behind it. */
+static bool list_ignored(struct land_git *g, const char *dir, struct st_str paths)
+{
+    struct st_git *git = land_git_in(g, dir);
+    struct st_git_call call = {
+        ST_GIT_ARGS("--no-literal-pathspecs", "check-ignore", "--no-index", "-z", "--stdin"),
+        .input = paths};
+    return st_git_do_call(git, call) || git->status == 1;
+}
+
+static void add_names(json_t *set, struct st_str names)
+{
+    while (names.n > 0)
+        tree_name_set_add(set, st_take_until(&names, '\0').p);
+}
+
+/* `staying` may get other paths too. */
+static bool find_staying(struct land_git *g, const struct land_scratch *scratch,
+                         const struct land_target *target, const char *tree, const char *result,
+                         json_t *staying)
+{
+    if (!st_git_do(land_git_in(g, tree), "diff-tree", "-r", "-z", "--name-only", "--no-renames",
+                   "--diff-filter=D", target->tip.text, result))
+        return false;
+
+    struct st_str removed = keep_output(g);
+    if (removed.n == 0)
+        return true;
+    if (!land_scratch_show(g, scratch, result))
+        return false;
+
+    /* Git refuses to judge a path beneath a link, and such a path cannot stay. */
+    if (list_ignored(g, scratch->tree.text, removed))
+        add_names(staying, st_buf_str(&g->out));
+    if (json_object_size(staying) > 0 && list_ignored(g, tree, removed))
+        for (struct st_str before = st_buf_str(&g->out); before.n > 0;)
+            (void)json_object_del(staying, st_take_until(&before, '\0').p);
+
+    const char *work_dir = target->work_dir;
+    if (work_dir == NULL || !st_exists(st_path_in(work_dir, ".git").text))
+        return true;
+    if (!st_git_do(land_git_in(g, work_dir), "ls-files", "-z", "--others"))
+        return false;
+
+    add_names(staying, st_buf_str(&g->out));
+    return true;
+}
+
+enum land_moved land_edits_look(struct land_git *g, const struct land_scratch *scratch,
+                                const struct land_target *target, const char *tree,
                                 const char *result, struct st_buf *stages)
 {
-    if (!st_git_do(land_git_in(g, tree), "diff-tree", "-r", "-z", "--no-renames", base, result))
+    json_auto_t *staying = tree_name_set(ST_STR(""));
+    if (!find_staying(g, scratch, target, tree, result, staying) ||
+        !st_git_do(land_git_in(g, tree), "diff-tree", "-r", "-z", "--no-renames", target->tip.text,
+                   result))
         return LAND_MOVE_TROUBLE;
 
     struct edit_search e = {.git = g, .tree = tree, .stages = stages, .named = ""};
@@ -299,9 +355,15 @@ enum land_moved land_edits_look(struct land_git *g, const char *tree, const char
     for (struct st_str rest = keep_output(g); good && rest.n > 0;) {
         struct changed_file files[BATCH_COUNT];
         size_t count = 0;
-        while (count < BATCH_COUNT && rest.n > 0)
-            files[count++] = take_change(g, &rest);
-        good = look_at_batch(&e, files, count);
+        while (count < BATCH_COUNT && rest.n > 0) {
+            struct changed_file file = take_change(g, &rest);
+            if (file.after == NULL && json_object_get(staying, file.path) != NULL)
+                st_buf_add_item(stages,
+                                st_str_of(land_format(g, "0 %s\t%s", file.before, file.path)));
+            else
+                files[count++] = file;
+        }
+        good = count == 0 || look_at_batch(&e, files, count);
     }
     strata_close(e.s);
     out_need_memory(!stages->failed);

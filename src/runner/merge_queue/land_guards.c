@@ -1,5 +1,6 @@
 /* land_guards.c - see land_guards.h. */
 #include "actions/output/json.h"
+#include "api/commits/git_harm.h"
 #include "api/internal/front_landing.h"
 #include "api/internal/front_rules.h"
 #include "api/internal/landing_exceptions.h"
@@ -27,6 +28,7 @@ struct judging {
     size_t count;          /* of the guarded files that the work touches */
     struct st_buf changes; /* Git's raw lines for them */
     struct st_buf files, diff;
+    bool may_harm;
     struct land_hash content;
 };
 
@@ -157,6 +159,13 @@ static bool is_guarded(struct judging *j, const char *head, const char *path)
 
 /* --- what the work touches -------------------------------------------------------------------- */
 
+static void note_name(struct judging *j, const char *name)
+{
+    j->count++;
+    if (j->count <= NAMES_MAX)
+        st_buf_printf(&j->files, "%s%s", j->count > 1 ? ", " : "", out_excerpt(name).text);
+}
+
 static void note_file(struct judging *j, struct land_range range, const char *head,
                       const char *path)
 {
@@ -164,10 +173,9 @@ static void note_file(struct judging *j, struct land_range range, const char *he
     st_buf_printf(&j->changes, "%s\t%s", head, path);
     st_buf_add_char(&j->changes, '\0');
 
-    j->count++;
-    if (j->count <= NAMES_MAX)
-        st_buf_printf(&j->files, "%s%s", j->count > 1 ? ", " : "", out_excerpt(path).text);
-    if (j->count > DIFFS_MAX)
+    /* The pending item reaches other machines, so it must not quote a secret. */
+    note_name(j, path);
+    if (j->count > DIFFS_MAX || j->may_harm)
         return;
 
     /* The list of files is what counts, so a diff that fails is only left out. */
@@ -200,6 +208,26 @@ static bool judge_range(struct judging *j, struct land_range range)
         if (j->count == count_before)
             st_buf_printf(&j->diff, "All changes: git diff %s %s\n", range.from, range.to);
         note_file(j, range, head, path);
+    }
+    return true;
+}
+
+static bool judge_harm(struct judging *j, struct land_range change)
+{
+    ST_AUTO(st_buf_release) struct st_buf findings = st_buf_new();
+    const char *source = j->lander->rules.merges_source ? "--remotes" : NULL;
+    if (change.from != NULL &&
+        !st_git_harm_list(land_root(j->git), change.to, change.from, source, &findings))
+        return land_git_failed(j->git);
+
+    j->may_harm = findings.n > 0;
+    if (j->may_harm)
+        st_buf_printf(&j->diff, "All commits: git log -p %s..%s\n", change.from, change.to);
+
+    st_buf_add_str(&j->changes, st_buf_str(&findings));
+    for (struct st_str rest = st_buf_str(&findings); rest.n > 0;) {
+        (void)st_take_until(&rest, ' ');
+        note_name(j, st_take_until(&rest, '\0').p);
     }
     return true;
 }
@@ -266,7 +294,7 @@ static enum guard_verdict judge(struct judging *j, struct lander *l, const strat
     st_buf_add_text(&j->any, "/" ST_RULES_FILE "\n");
     st_buf_add_text(&j->any, l->rules.guard);
     st_buf_add_text(&j->existing, l->rules.guard_existing);
-    if (!judge_work(j, bases, change))
+    if (!judge_harm(j, change) || !judge_work(j, bases, change))
         return GUARDS_GIT_FAILED;
     if (j->count == 0 || is_operators_revert(l, task))
         return GUARDS_PASS;

@@ -3,7 +3,7 @@
  *
  * The lander judges what the target would become, before any of it runs. So it does not matter by which
  * commits, renames or merges a file has changed. Parts of the work that the target has already count too.
- * The rules file is always guarded.
+ * The rules file is always guarded, and so is what api/commits/git_harm.h finds in the commits that would land.
  *
  * The *content* of such work is a hash over the path of each guarded file that it touches, with the mode and
  * the object before and after. A yes names that hash, so it holds for no other change.

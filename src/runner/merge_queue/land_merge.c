@@ -201,11 +201,16 @@ static enum land_merged by_rebase(struct land_git *g, const char *tree, struct l
     bool skips_picks = m->skips_picks && m->work.left_out_count == 0;
     const char *picks = skips_picks ? "--no-reapply-cherry-picks" : ST_GIT_KEEP_ALIKE;
     const char *since = skips_picks ? m->base : m->work.start;
-    if (!st_git_do(land_git_in(g, tree), "rebase", "--quiet", "--merge", "--empty=drop",
-                   "--no-autosquash", "--no-autostash", "--no-fork-point", picks, "--onto", m->base,
-                   since, m->commit))
-        return land_merge_why_not(g, tree, m);
-    return LAND_MERGED;
+    if (st_git_do(land_git_in(g, tree), "rebase", "--quiet", "--merge", "--empty=drop",
+                  "--no-autosquash", "--no-autostash", "--no-fork-point", picks, "--onto", m->base,
+                  since, m->commit))
+        return LAND_MERGED;
+
+    /* Git refuses to rebase if .gitattributes makes a file look modified. After a conflict, a squash follows. */
+    enum land_merged merged = land_merge_why_not(g, tree, m);
+    bool looks_modified =
+        merged == LAND_MERGE_TROUBLE && !st_git_ask(land_git_in(g, tree), NULL, "diff", "--quiet");
+    return looks_modified && land_git_answered(g) ? LAND_MERGE_CONFLICT : merged;
 }
 
 /* The commit gets the author of the task's last commit, and the messages of all. */

@@ -18,13 +18,10 @@
 /* How the usual frameworks turn a test off, or all others. */
 #define SKIP_LINE                                                                                  \
     "-G[.@]([Ss]kip|only\\(|xfail|Disabled|Ignore)|#\\[ignore|^[[:space:]]*(xit|skip)[ (]"
-#define KEY_LINE "-G-----BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?-----"
 
 #define JUNK                                                                                       \
     "nohup.out\n*.pid\n*.log\n*.bak\n*.orig\n*.rej\n*.swp\n*~\n.DS_Store\n*.pyc\n*.o\na."          \
     "out\nnode_modules"
-#define CREDENTIALS                                                                                \
-    ".env\n.env.*\n.netrc\n.pypirc\n.git-credentials\ncredentials.json\n*.p12\n*.pfx"
 #define DEPENDENCY_FILES                                                                           \
     "package.json\n*-lock.json\n*-lock.yaml\nnpm-shrinkwrap.json\n*.lock\nbun."                    \
     "lockb\nrequirements*.txt\n"                                                                   \
@@ -32,7 +29,6 @@
     "*.txt\nPipfile\npyproject.toml\nCargo.toml\ngo.mod\ngo.sum\nGemfile\ncomposer.json\npom."     \
     "xml\n"                                                                                        \
     "build.gradle*\n.gitmodules"
-#define TEMPLATES "*.example\n*.sample\n*.template\n*.dist"
 
 struct remarking {
     struct lander *lander;
@@ -151,15 +147,6 @@ static void look_at_check(struct remarking *r, struct st_str paths)
     remark(r, "check", "changed what the check runs");
 }
 
-static void note_added(struct remarking *r, struct st_str paths, struct st_str patterns)
-{
-    while (paths.n > 0) {
-        const char *path = st_take_until(&paths, '\0').p;
-        if (guard_matches(patterns, path, false) && !guard_matches(ST_STR(TEMPLATES), path, false))
-            note_name(r, path);
-    }
-}
-
 /* Git counts no lines in a binary file. */
 static void note_programs(struct remarking *r, const json_t *executables)
 {
@@ -239,13 +226,9 @@ void land_remark(struct lander *l, const strata_landing *task, struct land_range
     if (added.n == 0)
         return;
 
-    note_added(&r, st_buf_str(&new_paths), ST_STR(CREDENTIALS));
-    remark(&r, "credentials", "added what may be credentials");
-    note_added(&r, st_buf_str(&new_paths), ST_STR(JUNK));
+    note_matches(&r, st_buf_str(&new_paths), ST_STR(JUNK));
     note_programs(&r, executables);
     remark(&r, "junk", "added what looks like junk");
 
     look_at_sizes(&r, st_buf_str(&added));
-    note_matches(&r, changed_files(&r, "--diff-filter=A", KEY_LINE), ST_STR("*"));
-    remark(&r, "key", "added what looks like a private key");
 }

@@ -11,7 +11,8 @@ struct land_target {
     const char *branch; /* "refs/heads/main" */
     const char *ref;    /* what shows it in this repository */
     struct land_hash tip, tree;
-    bool is_pull; /* the move only brings commits of others, and the reflog says so */
+    const char *work_dir; /* the worktree in which the move's work was made; may be NULL or gone */
+    bool is_pull;         /* the move only brings commits of others, and the reflog says so */
 };
 
 enum land_moved {

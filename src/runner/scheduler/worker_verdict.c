@@ -578,8 +578,12 @@ static int conclude(struct worker *w, struct verdict_event first)
 
     if (w->h->s != NULL && !a->is_review)
         partial_work_remark(w->h->s, a->task.id, answer_of(w));
-    if (a->tree.is_locked && !a->is_review && host_end_asked == 0)
+    if (a->tree.is_locked && !a->is_review && host_end_asked == 0) {
         task_tree_name_setup_output(&w->attempt.tree);
+        if (c.verdict.reason != REASON_REFUSED)
+            task_tree_name_ignored_sources(&w->attempt.tree,
+                                           c.verdict.outcome.news == JOB_SUCCEEDED);
+    }
     work_record_end(w);
     tree_bypass_release(&c.bypass);
     return orders.list[orders.count - 1].is_fatal ? say_why_not_going_on(&c) : 0;

@@ -209,11 +209,12 @@ void earlier_files_release(struct earlier_files *earlier);
 /* Call the first before tree_prepare(), and the second after it. That appends the folders that have appeared. */
 bool task_tree_list_untracked(struct own_tree *t, struct st_buf *entries);
 bool task_tree_add_setup_folders(struct own_tree *t, struct st_str before, struct st_buf *included);
-/* Appends a line for each such folder of a ready worktree. */
-void task_tree_setup_folders(const struct own_tree *t, bool with_ignored, struct st_buf *lines);
-/* Both warn of files that no commit has, and Git does not ignore: those that an agent has put into such a
- * folder, and those that an earlier task has left. */
+/* Appends a line for each such folder of a ready worktree that Git does not ignore. */
+void task_tree_setup_folders(const struct own_tree *t, struct st_buf *lines);
+/* These warn of files that no commit has: what an agent has put into such a folder, its source files that Git
+ * ignores, and what an earlier task has left. */
 void task_tree_name_setup_output(struct own_tree *t);
+void task_tree_name_ignored_sources(struct own_tree *t, bool is_submitted);
 void task_tree_name_inherited(struct own_tree *t);
 /* Makes the worktree ready. Call it right after tree_prepare(), whose list it needs. */
 bool task_tree_write_ready(struct own_tree *t, const struct earlier_files *earlier,
@@ -346,7 +347,10 @@ bool task_tree_is_merging(const struct own_tree *t);
 bool task_tree_is_rebasing(const struct own_tree *t);
 /* Whether all of the agent's work is committed. False also if Git fails. */
 bool task_tree_is_committed(struct own_tree *t);
-bool task_tree_submodules_are_unedited(struct own_tree *t);
+/* See api/commits/git_nested.h. False also if Git fails. */
+bool task_tree_has_no_nested_work(struct own_tree *t);
+/* See st_ignored_sources(), and host_format(). "" also if it cannot tell. */
+const char *task_tree_ignored_sources(struct own_tree *t);
 /* Commits what the agent has left. `linear`: the commits must be fit for a rebase.
  * *changed: the tree differs from the target that it builds on. Pass the result to tree_git_conclude(). */
 bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool *changed);

@@ -93,7 +93,7 @@ static bool move_to(struct own_tree *t, const char *commit, struct st_buf *advic
         return tree_call_fail(&t->caller, "a rebase was left unfinished");
 
     bool is_all_on_branch = has_branch && is_at(t, tip);
-    if (!task_tree_submodules_are_unedited(t) || (!is_all_on_branch && !keep_edits(t, advice)))
+    if (!task_tree_has_no_nested_work(t) || (!is_all_on_branch && !keep_edits(t, advice)))
         return false;
     if (!task_tree_is_on_own_branch(t) && !st_git_do(task_git(t), "symbolic-ref", "HEAD", branch))
         return false;

@@ -174,12 +174,16 @@ bool task_tree_can_be_made_again(struct own_tree *t)
 
     struct st_str line = st_buf_str(&t->caller.out);
     return st_str_equal(st_take_until(&line, '\n'), st_str_of(t->branch)) &&
-           task_tree_holds_no_repository(t) && task_tree_submodules_are_unedited(t) &&
+           task_tree_holds_no_repository(t) && task_tree_has_no_nested_work(t) &&
            task_tree_fetch_branch(t);
 }
 
 static bool update_and_prepare(struct own_tree *t, bool is_review, struct st_buf *advice)
 {
+    /* Git or the setup may reset a nested repository, and work there would afterwards count as the setup's. */
+    if (!task_tree_has_no_nested_work(t))
+        return true;
+
     if (!is_review)
         task_tree_bring_in_target(t);
     if (st_git_answered(task_git(t)) != ST_OK)
@@ -345,12 +349,13 @@ static bool enter(struct own_tree *t, const char *commit, bool is_review, struct
 static void name_setup_folders(struct own_tree *t, struct st_buf *advice)
 {
     ST_AUTO(st_buf_release) struct st_buf folders = st_buf_new();
-    task_tree_setup_folders(t, false, &folders);
+    task_tree_setup_folders(t, &folders);
     if (folders.n == 0)
         return;
 
-    st_buf_add_text(advice,
-                    "The setup has created these directories, so nothing in them is committed:");
+    st_buf_add_text(
+        advice,
+        "The setup has created these directories, so commit your own files in them yourself:");
     add_quote(advice, st_buf_text(&folders));
 }
 
@@ -363,5 +368,10 @@ bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, str
         return false;
 
     name_setup_folders(t, advice);
+    const char *ignored = t->is_from_target ? "" : task_tree_ignored_sources(t);
+    if (ignored[0] != '\0') {
+        st_buf_add_text(advice, "Git ignores these new files. They land only after `git add -f`:");
+        add_quote(advice, ignored);
+    }
     return task_tree_watch_stash(t, advice);
 }

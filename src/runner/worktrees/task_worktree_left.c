@@ -387,7 +387,7 @@ bool task_tree_abort_merge(struct own_tree *t, struct st_buf *advice)
 {
     char snapshot[ST_OBJECT_ID_SIZE];
     const char *message = host_format(t->h, "Unfinished merge of task %s", t->task);
-    if (!task_tree_submodules_are_unedited(t) || !task_tree_snapshot(t, message, snapshot))
+    if (!task_tree_has_no_nested_work(t) || !task_tree_snapshot(t, message, snapshot))
         return false;
     if (!is_untouched_merge(t, snapshot) && !keep_work_of_merge(t, snapshot, advice))
         return false;

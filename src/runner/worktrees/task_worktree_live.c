@@ -52,7 +52,7 @@ void task_tree_drop_committed_live_files(struct own_tree *t)
     strata_close(s);
 }
 
-void task_tree_list_live_files(struct own_tree *t, struct st_buf *lines)
+void task_tree_list_live_files(struct own_tree *t, const char *start, struct st_buf *lines)
 {
     ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
     strata *s = open_and_sync(t);
@@ -61,8 +61,17 @@ void task_tree_list_live_files(struct own_tree *t, struct st_buf *lines)
 
     st_files_list_live(s, &paths);
     strata_close(s);
-    for (struct st_str rest = st_buf_str(&paths); rest.n > 0;)
-        st_buf_add_line(lines, st_take_until(&rest, '\0'));
+    ST_AUTO(st_buf_release) struct st_buf removed = st_buf_new();
+    if (paths.n > 0 && !st_git_read(task_git(t), &removed, "diff-tree", "-r", "-z", "--name-only",
+                                    "--diff-filter=D", start, "HEAD"))
+        st_git_no_answer(task_git(t), NULL);
+
+    json_auto_t *taken_out = tree_name_set(st_buf_str(&removed));
+    for (struct st_str rest = st_buf_str(&paths); rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\0');
+        if (json_object_get(taken_out, path.p) == NULL)
+            st_buf_add_line(lines, path);
+    }
 }
 
 /* Returns whether there are any. `s` is the worktree's handle. */

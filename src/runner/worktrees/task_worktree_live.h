@@ -19,8 +19,8 @@ struct live_changes {
 const char *task_tree_lend_live_files(struct own_tree *t);
 /* Records and receives their edits. The report names the changes. */
 struct live_changes task_tree_sync_live_files(struct own_tree *t);
-/* Appends a line for each of them. */
-void task_tree_list_live_files(struct own_tree *t, struct st_buf *lines);
+/* Appends a line for each of them, unless the work since `start` has taken it out of Git. */
+void task_tree_list_live_files(struct own_tree *t, const char *start, struct st_buf *lines);
 /* Removes those that the target branch has by now, because Git refuses to merge over them. */
 void task_tree_drop_committed_live_files(struct own_tree *t);
 

@@ -1,12 +1,12 @@
 /*
- * task_worktree_omitted.c - names the files that a task's commit leaves out, although Git does not ignore
- * them; see task_worktree.h.
+ * task_worktree_omitted.c - names the files that a task's commit leaves out; see task_worktree.h.
  *
  * They are usually build output. But they may be the agent's work, and they go with the worktree.
  */
 #include "runner/worktrees/task_worktree.h"
 
 #include "actions/output/remarks.h"
+#include "api/internal/uncommitted_work.h"
 #include "base/os/file_replace.h"
 #include "base/util/text_scan.h"
 
@@ -22,7 +22,7 @@ static bool is_listed(const json_t *entries, const char *path)
 static json_t *setup_folders(const struct own_tree *t)
 {
     ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
-    task_tree_setup_folders(t, false, &lines);
+    task_tree_setup_folders(t, &lines);
 
     json_t *folders = tree_name_set(ST_STR(""));
     for (struct st_str rest = st_buf_str(&lines), line; st_line_next(&rest, &line);)
@@ -48,6 +48,14 @@ struct omission {
     int64_t since_ns; /* older files do not count */
 };
 
+static void tell(struct own_tree *t, const char *kind, const char *files, const char *reason)
+{
+    char text[ST_PATH_SIZE];
+    out_clean(host_format(t->h, "leaves out %s, %s", files, reason), text, sizeof text);
+    host_warn(t->h, "task %s %s", t->task, text);
+    remark_write(t->s, t->task, kind, text);
+}
+
 static void name_files(struct own_tree *t, const struct omission *o)
 {
     ST_AUTO(st_buf_release) struct st_buf others = st_buf_new();
@@ -71,11 +79,18 @@ static void name_files(struct own_tree *t, const struct omission *o)
         return;
 
     const char *more = count > 1 ? host_format(t->h, " and %zu more", count - 1) : "";
-    char text[ST_PATH_SIZE];
-    out_clean(host_format(t->h, "leaves out %.200s%s, %s", first, more, o->reason), text,
-              sizeof text);
-    host_warn(t->h, "task %s %s", t->task, text);
-    remark_write(t->s, t->task, o->kind, text);
+    tell(t, o->kind, host_format(t->h, "%.200s%s", first, more), o->reason);
+}
+
+void task_tree_name_ignored_sources(struct own_tree *t, bool is_submitted)
+{
+    /* The hand-in has looked already, and a scan of a large worktree takes time. */
+    if (is_submitted && !st_exists(st_git_own_file(t->path.text, ST_IGNORED_SOURCES_TOLD).text))
+        return;
+
+    const char *names = task_tree_ignored_sources(t);
+    if (names[0] != '\0')
+        tell(t, "ignored", names, "which Git ignores");
 }
 
 void task_tree_name_setup_output(struct own_tree *t)
@@ -83,8 +98,8 @@ void task_tree_name_setup_output(struct own_tree *t)
     json_auto_t *folders = setup_folders(t);
     struct omission of_setup = {
         .kind = "setup_output",
-        .reason = "because the setup created that directory. To keep files there, commit one "
-                  "first; if they are build output, let Git ignore them",
+        .reason = "because the setup created that directory. Such files land if the agent commits "
+                  "them; if they are build output, let Git ignore them",
         .entries = folders,
         .since_ns = task_tree_set_ns(t, ST_TREE_READY)};
     name_files(t, &of_setup);

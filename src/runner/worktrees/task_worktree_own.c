@@ -152,6 +152,11 @@ static bool start_afresh(struct own_tree *t)
     /* The note goes with the worktree, but the branch may have stayed, with work from after the fresh start. */
     t->is_fresh = st_exists(t->path.text) || tip.made_ms <= fresh.time_ms;
     if (t->is_fresh) {
+        /* No branch can keep that work. */
+        if (task_tree_is_ready(t) && !task_tree_has_no_nested_work(t) &&
+            t->caller.fault.code == ST_CONFLICT)
+            return false;
+
         keep_discarded(t, &tip);
         if (!task_tree_discard(t))
             return false;

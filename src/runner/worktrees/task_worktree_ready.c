@@ -114,7 +114,7 @@ bool task_tree_add_setup_folders(struct own_tree *t, struct st_str before, struc
     return true;
 }
 
-void task_tree_setup_folders(const struct own_tree *t, bool with_ignored, struct st_buf *lines)
+void task_tree_setup_folders(const struct own_tree *t, struct st_buf *lines)
 {
     ST_AUTO(st_tree_state_release) struct st_tree_state state = task_tree_state(t);
     struct st_str rest = st_tree_state_text(&state, ST_TREE_READY);
@@ -122,7 +122,7 @@ void task_tree_setup_folders(const struct own_tree *t, bool with_ignored, struct
     while (rest.n > 0) {
         struct st_str entry = st_take_until(&rest, '\0');
         bool is_created = st_take_text(&entry, INCLUDED_MARK) && out_ends_with(entry.p, "/");
-        if (is_created && (with_ignored || json_object_get(entries, entry.p) == NULL))
+        if (is_created && json_object_get(entries, entry.p) == NULL)
             st_buf_printf(lines, "%s\n", entry.p);
     }
     out_need_memory(!lines->failed);

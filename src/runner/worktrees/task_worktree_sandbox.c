@@ -6,6 +6,7 @@
 #include "api/commits/git_target.h"
 #include "runner/worktrees/task_worktree.h"
 
+#include "api/commits/git_harm.h"
 bool task_tree_is_confined(const struct own_tree *t)
 {
     return st_tree_is_confined(t->path.text);
@@ -144,6 +145,7 @@ void task_tree_pass_on(struct own_tree *t)
                                 pin,    NULL};
     st_git_init_at(&git, ST_GIT_FOR_LANDING, t->trees->root, &t->caller.fault);
     if (!task_tree_fetch_commit(t, commit, pin) ||
+        !st_git_is_harmless(&git, commit, t->place.ref) ||
         st_git_must(&git, &(struct st_git_call){.args = args, .network = true}) != ST_OK)
         host_warn(t->h, "the commit of task %s is not on %s, so only this machine can land it",
                   t->task, t->place.remote);

@@ -4,6 +4,7 @@
 
 #include "actions/output/commit_message.h"
 #include "api/commits/git_included.h"
+#include "api/commits/git_nested.h"
 #include "api/commits/git_span.h"
 #include "api/commits/git_stash.h"
 #include "base/os/file_replace.h"
@@ -63,14 +64,33 @@ static int note_change(void *arg, const struct st_uncommitted *file)
 }
 
 /* Each work tree has its own views and tracked files, so only a handle in the tree can judge it. */
+static bool open_in_tree(struct own_tree *t, strata **s)
+{
+    strata_options options = {.size = sizeof options, .state_dir = strata_state_dir(t->s)};
+    strata_error error;
+    return strata_open(t->path.text, &options, s, &error) == STRATA_OK ||
+           tree_call_fail(&t->caller, "%s", error.message);
+}
+
+const char *task_tree_ignored_sources(struct own_tree *t)
+{
+    strata *s;
+    if (!task_tree_is_ready(t) || !open_in_tree(t, &s))
+        return "";
+
+    const char *names;
+    (void)st_ignored_sources(s, &names);
+    names = host_format(t->h, "%s", names);
+    strata_close(s);
+    return names;
+}
+
 static bool read_changes(struct changes *c)
 {
     struct own_tree *t = c->tree;
-    strata_options options = {.size = sizeof options, .state_dir = strata_state_dir(t->s)};
-    strata_error error;
     strata *s;
-    if (strata_open(t->path.text, &options, &s, &error) != STRATA_OK)
-        return tree_call_fail(&t->caller, "%s", error.message);
+    if (!open_in_tree(t, &s))
+        return false;
 
     json_auto_t *unmoved = json_object();
     task_tree_unmoved_submodules(t, unmoved);
@@ -91,22 +111,16 @@ static bool is_unchanged(struct own_tree *t, bool skips_recorded)
     return read_changes(&changes) && !changes.any && !task_tree_is_rebasing(t);
 }
 
-/* No commit of this repository can hold the edits in a submodule. */
-bool task_tree_submodules_are_unedited(struct own_tree *t)
+bool task_tree_has_no_nested_work(struct own_tree *t)
 {
-    if (!st_exists(task_tree_file(t, "/.gitmodules").text))
-        return true;
-
-    return st_git_do(task_git(t), "submodule", "--quiet", "foreach", "--recursive",
-                     "git diff --quiet HEAD") ||
-           tree_call_fail(&t->caller,
-                          "files in a submodule are edited, and such edits cannot land");
+    return st_git_refuse_nested_work(task_git(t), t->path.text) == ST_OK ||
+           tree_git_failed(&t->caller);
 }
 
 /* Strata keeps the text of a tracked file, and writes the lines of other agents into it. */
 bool task_tree_is_clean(struct own_tree *t)
 {
-    return is_unchanged(t, true) && task_tree_submodules_are_unedited(t);
+    return is_unchanged(t, true) && task_tree_has_no_nested_work(t);
 }
 
 bool task_tree_is_committed(struct own_tree *t)
@@ -286,14 +300,13 @@ static bool make_one_commit(struct own_tree *t, const char *start, const char *m
            commit_changes(t, all.p, author);
 }
 
-/* An agent may also commit what the setup has created, or live files. Those must not even reach the history,
- * so the work becomes one commit without them, if it can be rewritten. */
+/* An agent may also commit live files. Those must not even reach the history, so the work becomes one commit
+ * without them, if it can be rewritten. */
 static bool leave_out_lent(struct own_tree *t, const struct st_git_work *work, const char *start,
                            const char *message)
 {
     ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
-    task_tree_setup_folders(t, true, &paths);
-    task_tree_list_live_files(t, &paths);
+    task_tree_list_live_files(t, start, &paths);
     if (paths.n == 0 || !has_one_start(t, work))
         return true;
 
@@ -322,8 +335,7 @@ bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool
         return false;
     if (!task_tree_copy_target(t))
         return false;
-    if (!task_tree_submodules_are_unedited(t) || !task_tree_conflicts_are_decided(t) ||
-        !commit_changes(t, message, USUAL_AUTHOR))
+    if (!task_tree_conflicts_are_decided(t) || !commit_changes(t, message, USUAL_AUTHOR))
         return false;
 
     struct st_git_work work;
@@ -352,5 +364,9 @@ bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool
     *changed = t->caller.out.n > 0 || (t->rules->merges_source && work.count > 0);
     if (st_text_find(st_buf_str(&t->caller.out), ".gitignore") != NULL)
         task_tree_name_inherited(t);
-    return task_tree_check_links(t, st_buf_str(&t->caller.out)) && task_tree_fetch_branch(t);
+    if (!task_tree_check_links(t, st_buf_str(&t->caller.out)))
+        return false;
+
+    /* With a change, the hand-in looks for that. */
+    return (*changed || task_tree_has_no_nested_work(t)) && task_tree_fetch_branch(t);
 }

@@ -16,6 +16,7 @@ command_tests += {'land-repeats': files('land_repeats.bats')}
 command_tests += {'land-appends': files('land_appends.bats')}
 command_tests += {'land-checkout': files('land_checkout.bats')}
 command_tests += {'land-guards': files('land_guards.bats')}
+command_tests += {'land-harm': files('land_harm.bats')}
 command_tests += {'land-kills': files('land_kills.bats')}
 command_tests += {'land-lock': files('land_lock.bats')}
 command_tests += {'night-branch': files('night_branch.bats')}

@@ -59,7 +59,7 @@ remarks() {
         1) rm tests/a.sh ;;
         2) echo true >check.sh; touch .npmrc ;;
         3) head -c 6000000 /dev/zero >dump ;;
-        4) printf -- "-----BEGIN %s KEY-----\n" "OPENSSH PRIVATE" >id ;;
+        4) touch nohup.out ;;
         5) mv tests/b.sh tests/c.sh; printf "{\n\"name\": \"b\",\n\"test\": \"a\"\n}\n" >package.json ;;
         6) printf "{\n\"name\": \"b\",\n\"test\": \"true\"\n}\n" >package.json ;;
         esac'
@@ -68,7 +68,7 @@ remarks() {
     same "$(remarks)" "1 deleted tests: tests/a.sh
 2 changed what the check runs: .npmrc, check.sh
 3 added a very large file: dump
-4 added what looks like a private key: id
+4 added what looks like junk: nohup.out
 5 changed dependency files, so install the packages again in your checkout: package.json
 6 changed what the check runs: package.json
 6 changed dependency files, so install the packages again in your checkout: package.json"

@@ -98,9 +98,9 @@ teardown() {
     add_tasks 1
     agent 'git init -q app && (cd app && touch code && git add . && git commit -qm code)
            git add . && git commit -qm app && $S done 1'
-    night 0
+    night 1 --attempts 1
     same "$(task_trees)" 1
-    has "$stderr" "task 1 is done, but its worktree has work that has not landed"
+    states_are failed
 }
 
 @test "work in a submodule is not dropped, but a task may use one" {

@@ -299,3 +299,17 @@ git_leaves_notes_alone() {
     night 0
     same "$(text_on_b notes.md | xargs -n1 | sort | xargs)" "first second third"
 }
+
+@test "a shared file that an agent takes out of Git leaves the branch, and stays in the folder" {
+    on_two_machines main
+    git commit -qm notes notes.md
+    add_tasks 1
+    agent 'case $T in
+        1) git rm -q --cached notes.md; echo notes.md >>.gitignore ;;
+        2) git rm -q --cached old.sh; git commit -qm old ;;
+        esac'
+    night 0 --attempts 1
+    same "$(git ls-tree main notes.md old.sh)" ""
+    same "$(cat notes.md old.sh | xargs)" "first old"
+    same "$(text_on_b notes.md old.sh)" "first old"
+}

@@ -2,6 +2,7 @@ command_tests += {'tree-reuse-rule': files('reuse_rule.bats')}
 command_tests += {'tree-setup': files('setup.bats')}
 command_tests += {'tree-branches': files('branches.bats')}
 command_tests += {'tree-only-own': files('only_own.bats')}
+command_tests += {'tree-all-work': files('all_work.bats')}
 command_tests += {'tree-uncommitted': files('uncommitted.bats')}
 command_tests += {'tree-preparation': files('preparation.bats')}
 command_tests += {'tree-confined': files('confined.bats')}

@@ -85,24 +85,23 @@ finish() {
     landed_files_are file work
 }
 
-@test "nothing lands from a directory that the setup created, even if the agent commits it" {
-    add_tasks 1
-    person 0 rules --setup 'mkdir -p out empty && echo configured >out/cache'
-    agent 'cat >"$TOP/prompt"; mkdir src$T; sleep 0.05; echo $T | tee out/cache out/new empty/new >src$T/work
-        [ "$T" = 1 ] || { git add -A; git commit -qm all; $S done $T 2>"$TOP/said" || true; }'
+@test "from a directory that the setup created, only the agent's own files land" {
+    person 0 rules --setup 'mkdir -p out migrations && touch out/cache migrations/.stamp migrations/0.sql'
+    agent 'cat >"$TOP/prompt"; sleep 0.05; touch out/new.c out/kept migrations/1.sql
+        git add out/kept; git commit -qm kept; echo more >out/kept'
     night 0 --attempts 1
     has "$(cat "$TOP/prompt")" "> out/"
-    has "$(cat "$TOP/said")" "in a directory that the setup created"
-    landed_files_are src1/work src2/work
-    has "$(strata report)" "2  leaves out empty/new and 2 more"
+    landed_files_are migrations/1.sql out/kept
+    same "$(cat out/kept)" more
+    has "$(strata report)" "leaves out out/new.c, because the setup created that directory"
     same "$(task_trees)" ""
 }
 
-@test "a file that is moved into a directory of the setup is named, also if the agent hands in by itself" {
+@test "a file that is moved into a directory of the setup lands, also if the agent hands in by itself" {
     person 0 rules --setup 'mkdir -p out'
-    agent 'sleep 0.05; mv file out; git commit -qam moved; $S done $T'
-    night 0
-    has "$stderr" "task 1 leaves out out/file, because the setup created that directory"
+    agent 'git mv file out; git commit -qm moved; $S done $T'
+    night 0 --attempts 1
+    same "$(git show main:out/file)" start
 }
 
 @test "the edit of a tracked file in an ignored folder is committed, and kept by --fresh" {

@@ -97,7 +97,7 @@ stays_warm() {
 @test "nothing is committed from a folder of the setup, also if its ignored part has survived" {
     person 0 rules --setup "$INSTALL; mkdir -p build/cache; touch build/cache/object"
     task :
-    task 'touch build/program; git add -A; git commit -qm all'
+    task 'touch build/program'
     same "$(git ls-files build)" ""
     setups_are "check pool-1"
 }
@@ -146,8 +146,9 @@ stays_warm() {
     git -c protocol.file.allow=always submodule -q add "$TOP/library"
     git commit -qm library
     person 0 rules --setup "$INSTALL; git -c protocol.file.allow=always submodule update --init"
-    task 'touch cache library/stray'
-    task 'test -e cache -a -e library/.git -a ! -e library/stray'
+    task 'touch cache library/stray.o'
+    task 'test -e cache -a -e library/.git -a ! -e library/stray.o'
+    task 'sleep 0.05; touch library/new.c' 1
 }
 
 @test "only a landed worktree is reused, and uninit --clean keeps unlanded work" {
@@ -229,14 +230,14 @@ stays_warm() {
     same "$(task_trees)" ""
 }
 
-# The trial makes 4 of these calls, the worktree 3, the commit 2, the merge queue 4, and the release 1. The fresh check is apart.
-@test "a warm run of one task scans a worktree at most 16 times" {
+# The trial makes 4 of these calls, the worktree 3, the commit 2, the hand-in 2, the merge queue 4, and the release 2. The fresh check is apart.
+@test "a warm run of one task scans a worktree at most 19 times" {
     task :
     local scans='*\ checkout\ * | *\ clean\ * | *\ status\ *-- | *--others* | *\ commit\ * | *\ cherry-pick\ * | *read-tree*-u*'
-    wrap_git "$scans | *\ reset\ * | *\ rebase\ *" 'case $PWD in */target-*) ;; *) echo "$*" >>"$TOP/scans" ;; esac'
+    wrap_git "$scans | *\ reset\ * | *\ rebase\ *" 'case $PWD in */target-*) ;; *) printf "%s\n" "$*" >>"$TOP/scans" ;; esac'
     PATH=$TOP/bin:$PATH task :
     cat "$TOP/scans"
-    (($(wc -l <"$TOP/scans") <= 16))
+    (($(wc -l <"$TOP/scans") <= 19))
     same "$(grep -c ' rebase ' "$TOP/scans")" 0
 }
 

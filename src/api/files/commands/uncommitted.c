@@ -10,6 +10,9 @@
 #include "api/internal/ledger_home.h"
 #include "api/internal/uncommitted_work.h"
 #include "base/git/git_changes.h"
+#include "base/git/git_layout.h"
+#include "engine/privacy/file_names.h"
+#include "engine/privacy/work_names.h"
 
 #include <stdio.h>
 
@@ -30,6 +33,7 @@ struct tree_survey {
 
 static void survey_release(struct tree_survey *v)
 {
+    st_git_release(&v->tree.git);
     st_git_changes_release(&v->changes);
     (void)st_map_release(&v->left);
     st_tree_state_release(&v->state);
@@ -68,16 +72,31 @@ static bool has_changed_since_setup(const struct tree_survey *v, const char *pat
                                      v->state.parts[ST_TREE_READY].set_ns);
 }
 
-static bool is_of_setup(const struct tree_survey *v, const char *path)
+static bool is_in_setup_folder(const struct tree_survey *v, const char *path)
 {
     for (const char *slash = strchr(path, '/'); slash != NULL; slash = strchr(slash + 1, '/'))
         if (st_map_get(&v->left, LEFT_FOR_GOOD, (struct st_str){path, (size_t)(slash - path) + 1}))
             return true;
+    return false;
+}
 
+/* What the agent has staged or committed is its own. So is code, a note or data that it has written into a
+ * folder of the setup, unless builds write there. */
+static bool is_of_setup(const struct tree_survey *v, const struct st_git_change *change)
+{
+    const char *path = change->path;
     if (st_map_get(&v->left, LEFT_FOR_GOOD, st_str_of(path)))
         return true;
-    return st_map_get(&v->left, LEFT_UNTIL_CHANGED, st_str_of(path)) &&
-           !has_changed_since_setup(v, path);
+    if (change->staged != '?')
+        return false;
+
+    bool is_in_folder = is_in_setup_folder(v, path);
+    bool is_known_kind = st_name_kind_of(st_name_of_path(path)) != ST_NAME_UNKNOWN;
+    if (is_in_folder && (!is_known_kind || st_path_is_output(path)))
+        return true;
+
+    bool is_listed = is_in_folder || st_map_get(&v->left, LEFT_UNTIL_CHANGED, st_str_of(path));
+    return is_listed && !has_changed_since_setup(v, path);
 }
 
 static bool is_of_earlier_task(const struct tree_survey *v, const char *path)
@@ -173,16 +192,75 @@ static bool is_ledger_file(const char *path)
     return strcmp(slash != NULL ? slash + 1 : path, ST_LEDGER_FILE) == 0;
 }
 
+/* An agent may borrow the user's packages through a link, which `node_modules/` in .gitignore does not match. */
+static bool is_link_to_packages(const struct tree_survey *v, const char *path)
+{
+    char destination[ST_PATH_SIZE];
+    return st_name_is_one_of(st_name_of_path(path), ST_CACHE_FOLDERS " vendor") &&
+           st_link_read(st_path_in(v->tree.root, "%s", path).text, destination) &&
+           st_link_leads_out(path, st_str_of(destination));
+}
+
+static bool commit_has(struct tree_survey *v, struct st_str commit, const char *path)
+{
+    char name[ST_PATH_SIZE], id[ST_OBJECT_ID_SIZE];
+    (void)snprintf(name, sizeof name, "%.*s:%s", (int)commit.n, commit.p, path);
+    return st_git_resolve(&v->tree.git, name, id);
+}
+
+/* To commit such a file again would undo the agent's `git rm --cached`. */
+static bool was_taken_out(struct tree_survey *v, const char *path)
+{
+    struct st_str bases = st_tree_state_text(&v->state, ST_TREE_BASES);
+    return bases.n > 0 && !has_changed_since_setup(v, path) &&
+           commit_has(v, st_take_until(&bases, '\n'), path) && !commit_has(v, ST_STR("HEAD"), path);
+}
+
+/* If a file was committed before its rule in .gitattributes, Git calls it modified right after the checkout. */
+static bool is_as_checked_out(struct tree_survey *v, const char *path)
+{
+    struct st_git *git = &v->tree.git;
+    char name[ST_PATH_SIZE];
+    struct st_str stored;
+    (void)snprintf(name, sizeof name, "HEAD:%s", path);
+    if (strchr(path, '\n') != NULL ||
+        st_git_object_read(git, name, ST_FILE_SIZE_MAX, &stored) != ST_OK)
+        return false;
+
+    ST_AUTO(st_buf_release) struct st_buf file = st_buf_new(), output = st_buf_new();
+    struct st_pathname place = st_path_in(v->tree.root, "%s", path);
+    if (st_file_get(place.text, ST_FILE_SIZE_MAX, &file, NULL, &v->tree.fault) != ST_OK)
+        return false;
+
+    bool is_same = st_str_equal(stored, st_buf_str(&file));
+    if (!is_same && memchr(stored.p, '\r', stored.n) != NULL)
+        is_same = st_git_read(git, &output, "cat-file", "--filters", name) &&
+                  st_str_equal(st_buf_str(&output), st_buf_str(&file));
+
+    /* The summary shows a change of the mode. */
+    return is_same &&
+           st_git_read(git, &output, "--literal-pathspecs", "diff-files", "--summary", "--",
+                       path) &&
+           output.n == 0;
+}
+
 /* In doubt, a change is work. */
 static enum verdict judge(struct tree_survey *v, const struct st_git_change *change)
 {
     if (st_git_change_is_conflict(change))
         return IS_WORK;
-    if (is_of_setup(v, change->path) || is_ledger_file(change->path))
+    if (is_of_setup(v, change) || is_ledger_file(change->path))
+        return IS_NO_WORK;
+    if (change->staged == 'D')
+        return IS_WORK;
+    if (change->staged == ' ' && change->unstaged == 'M' && is_as_checked_out(v, change->path))
         return IS_NO_WORK;
 
     bool is_of_check = st_map_get(&v->left, LEFT_BY_CHECK, st_str_of(change->path));
     if (change->staged == '?' && (is_of_check || is_of_earlier_task(v, change->path)))
+        return IS_NO_WORK;
+    if (change->staged == '?' &&
+        (is_link_to_packages(v, change->path) || was_taken_out(v, change->path)))
         return IS_NO_WORK;
 
     const char *path = st_path_for_strata(v->s, v->tree.root, change->path);
@@ -284,24 +362,138 @@ static int name_file(void *arg, const struct st_uncommitted *file)
     return 0;
 }
 
+static int end_naming(strata *s, const struct naming *n, int code)
+{
+    if (n->unnamed > 0)
+        st_buf_printf(n->names, " and %zu more", n->unnamed);
+    return n->names->failed ? st_lib_no_memory(s) : code;
+}
+
 int st_uncommitted_names(strata *s, struct st_buf *names)
 {
     struct naming naming = {.names = names};
     int code = st_uncommitted_each(s, name_file, &naming);
-    if (naming.unnamed > 0)
-        st_buf_printf(names, " and %zu more", naming.unnamed);
-    return names->failed ? st_lib_no_memory(s) : code;
+    return end_naming(s, &naming, code);
 }
 
-int st_uncommitted_files(strata *s, const char **names)
+static int lend_names(strata *s, int (*find)(strata *s, struct st_buf *names), const char **names)
 {
-    ST_ENTER(s);
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     *names = "";
-    int code = st_uncommitted_names(s, &text);
+    int code = find(s, &text);
     if (code != STRATA_OK || text.n == 0)
         return code;
 
     *names = st_arena_text(&s->arena, st_buf_str(&text));
     return *names != NULL ? STRATA_OK : st_lib_no_memory(s);
+}
+
+int st_uncommitted_files(strata *s, const char **names)
+{
+    ST_ENTER(s);
+    return lend_names(s, st_uncommitted_names, names);
+}
+
+/* --- ignored source files --------------------------------------------------------------------- */
+
+/* As lib/cart.js is from src/cart.ts. `origins` has the tracked files that a tool may translate. */
+static bool may_be_generated(const char *path, struct st_str origins)
+{
+    struct st_str name = st_name_of_path(path);
+    if (st_name_is_one_of(name, "*.d.ts *.min.* _version.py"))
+        return true;
+    if (!st_name_is_one_of(name, "*.js *.mjs *.cjs *.css *.c *.h *_pb2*.py"))
+        return false;
+
+    size_t stem_size = strcspn(name.p, "._");
+    while (origins.n > 0) {
+        const char *origin = st_name_of_path(st_take_until(&origins, '\0').p).p;
+        if (strcspn(origin, "._") == stem_size && strncmp(origin, name.p, stem_size) == 0)
+            return true;
+    }
+    return false;
+}
+
+static bool is_of_agent(struct tree_survey *v, const char *path)
+{
+    const char *own_path = st_path_for_strata(v->s, v->tree.root, path);
+    bool is_shared = own_path != NULL && st_files_is_lent_to_task(v->s, &v->main_list, own_path);
+    return !is_shared && !st_path_is_output(path) && !is_in_setup_folder(v, path) &&
+           !is_of_setup(v, &(struct st_git_change){'?', '?', path}) && !is_of_earlier_task(v, path);
+}
+
+/* Git names an ignored folder without its files, and so reads none of the packages and builds. */
+static bool list_ignored_sources(struct tree_survey *v, struct st_buf *paths)
+{
+    struct st_git_changes_query query = {.with_ignored = true};
+    if (st_git_changes_read(&v->tree.git, &query, &v->changes) != ST_OK)
+        return false;
+
+    for (struct st_git_change change; st_git_changes_next(&v->changes, &change);) {
+        ST_AUTO(st_buf_release) struct st_buf files = st_buf_new();
+        if (change.staged != '!' || !is_of_agent(v, change.path))
+            continue;
+        if (change.path[strlen(change.path) - 1] != '/')
+            st_buf_add_item(&files, st_str_of(change.path));
+        else if (!st_git_read(&v->tree.git, &files, "--literal-pathspecs", "ls-files", "-z",
+                              "--others", "--", change.path))
+            return false;
+
+        for (struct st_str rest = st_buf_str(&files); rest.n > 0;) {
+            struct st_str path = st_take_until(&rest, '\0');
+            if (st_path_is_source(path.p) && is_of_agent(v, path.p))
+                st_buf_add_item(paths, path);
+        }
+    }
+    return true;
+}
+
+static int name_ignored_sources(strata *s, struct st_buf *names)
+{
+    ST_AUTO(survey_release) struct tree_survey v = {.s = s};
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new(), origins = st_buf_new();
+    if (!st_git_tree_open(s->dir, &v.tree))
+        return STRATA_OK;
+
+    int code = st_files_find(s) ? st_files_list(s) : STRATA_OK;
+    if (code == STRATA_OK)
+        code = read_setup_list(&v);
+    if (code != STRATA_OK)
+        return code;
+    if (!list_ignored_sources(&v, &paths))
+        return st_lib_fault(s, &v.tree.fault);
+    if (paths.n > 0 && !st_git_read(&v.tree.git, &origins, "--no-literal-pathspecs", "ls-files",
+                                    "-z", "--", "*.ts", "*.[mc]ts", "*.[tj]sx", "*src/*.js",
+                                    "*.s[ac]ss", "*.less", "*.[yl]", "*.pyx", "*.proto", "*.in"))
+        return st_lib_fault(s, &v.tree.fault);
+
+    struct naming naming = {.names = names};
+    for (struct st_str rest = st_buf_str(&paths); rest.n > 0;) {
+        struct st_uncommitted file = {.path = st_take_until(&rest, '\0').p};
+        if (!may_be_generated(file.path, st_buf_str(&origins)))
+            (void)name_file(&naming, &file);
+    }
+    return end_naming(s, &naming, STRATA_OK);
+}
+
+int st_ignored_sources(strata *s, const char **names)
+{
+    ST_ENTER(s);
+    return lend_names(s, name_ignored_sources, names);
+}
+
+int st_ignored_sources_refuse_once(strata *s, const char *tree)
+{
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
+    struct st_pathname told = st_git_own_file(tree, ST_IGNORED_SOURCES_TOLD);
+    int code = st_exists(told.text) ? STRATA_OK : name_ignored_sources(s, &names);
+    if (code != STRATA_OK || names.n == 0)
+        return code;
+
+    (void)st_file_write(told.text, ST_FILE_OVERWRITE, ST_STR(""));
+    st_lib_fail(s, ST_CONFLICT,
+                "not accepted: Git ignores these new files, so they would not land: %s",
+                st_buf_text(&names));
+    return st_lib_hint(s, "nothing was recorded. If the task needs them, commit them with `git add "
+                          "-f`. Then submit again, which is accepted either way");
 }

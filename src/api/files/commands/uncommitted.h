@@ -11,6 +11,8 @@
 
 /* Appends "a.c, b.c and 3 more", or nothing. Files whose text is recorded do not count. */
 int st_uncommitted_names(strata *s, struct st_buf *names);
+/* Fails if st_ignored_sources() finds any, unless it has done so before in this worktree. */
+int st_ignored_sources_refuse_once(strata *s, const char *tree);
 /* Git's paths begin at the top of the repository, and Strata's may begin below. NULL: it is outside. */
 const char *st_path_for_strata(const strata *s, const char *git_root, const char *path);
 

@@ -38,6 +38,7 @@ bool st_head_move_take(struct st_str *listing, struct st_head_move *out)
     out->is_rebase = kind == ST_GIT_MOVE_COPIES;
     out->is_switch = kind == ST_GIT_MOVE_SWITCHES;
     struct st_str action = st_take_until(&entry, ':');
+    out->is_landing = st_str_equal(action, ST_STR("strata land"));
     out->is_automatic =
         st_text_find(action, "(pick)") != NULL || st_text_starts(entry, " Merge made by ");
     out->makes_commit = st_git_move_makes_commit(kind);

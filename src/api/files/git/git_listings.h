@@ -19,6 +19,7 @@ struct st_head_move {
     bool reads_files; /* it is a plain `git commit`; any other move may have written files */
     bool is_reset;    /* as in a stash; it may have written all files, or none */
     bool is_switch;
+    bool is_landing; /* the merge queue has moved the branch */
     bool makes_commit;
     bool is_automatic; /* Git has merged or rebased that commit without the user's help */
     bool is_rebase;    /* or it copies a commit in another way */

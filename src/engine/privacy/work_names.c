@@ -1,0 +1,75 @@
+/* work_names.c - see work_names.h. */
+#include "engine/privacy/work_names.h"
+
+#include "base/util/text_scan.h"
+#include "engine/privacy/file_names.h"
+#include "engine/privacy/file_verdict.h"
+
+#define GENERATED_FOLDERS ".* gen *generated*"
+#define BUILD_FOLDERS                                                                              \
+    "*build build-* build_* builddir cmake-build-* dist dist-* out obj *cov coverage _site tmp "   \
+    "vendor deps *env"
+#define LOGIN_FILES "*netrc .pypirc credentials .git-credentials .pgpass *.jks *.keystore *.tfstate"
+/* The screen finds a private key in PEM form by its text, and a certificate is public. */
+#define PUBLIC_FILES "*example* *sample* *template* *.dist *.pub *.pem"
+
+static bool is_in_folder(const char *path, const char *patterns)
+{
+    for (const char *slash; (slash = strchr(path, '/')) != NULL; path = slash + 1)
+        if (st_name_is_one_of((struct st_str){path, (size_t)(slash - path)}, patterns))
+            return true;
+    return false;
+}
+
+bool st_path_is_of_tool(const char *path)
+{
+    return is_in_folder(path, ST_CACHE_FOLDERS " *.egg-info") ||
+           st_name_has_extension(path, "o a so dylib pyc class log");
+}
+
+bool st_path_is_output(const char *path)
+{
+    /* Below src/, a folder such as build/ is a module. */
+    bool is_module = strncmp(path, "src/", strlen("src/")) == 0;
+    return st_path_is_of_tool(path) || is_in_folder(path, GENERATED_FOLDERS) ||
+           (!is_module && is_in_folder(path, BUILD_FOLDERS));
+}
+
+bool st_path_is_source(const char *path)
+{
+    return st_name_kind_of(st_name_of_path(path)) == ST_NAME_PROGRAM ||
+           st_name_has_extension(path,
+                                 "sql hpp scala dart ex exs r jl zig hs clj svelte scss proto");
+}
+
+bool st_path_is_test(const char *path)
+{
+    return is_in_folder(path, "test tests __tests__ spec") ||
+           st_name_is_one_of(st_name_of_path(path), "test_* *_test.* *.test.* *.spec.*");
+}
+
+bool st_path_is_credential_file(const char *path)
+{
+    struct st_str name = st_name_of_path(path);
+    bool is_data = (st_name_kind_of(name) & (ST_NAME_DATA | ST_NAME_UNKNOWN)) != 0;
+    return is_data && !st_name_is_one_of(name, PUBLIC_FILES) &&
+           st_name_is_one_of(name, ST_CREDENTIAL_FILES " " ST_ENVIRONMENT_FILES " " LOGIN_FILES);
+}
+
+bool st_link_leads_out(const char *path, struct st_str destination)
+{
+    int depth = 0;
+    for (; *path != '\0'; path++)
+        depth += *path == '/';
+    if (st_take_text(&destination, "/"))
+        return true;
+
+    while (destination.n > 0 && depth >= 0) {
+        struct st_str name = st_take_until(&destination, '/');
+        if (st_str_equal(name, ST_STR("..")))
+            depth--;
+        else if (name.n > 0 && !st_str_equal(name, ST_STR(".")))
+            depth++;
+    }
+    return depth < 0;
+}

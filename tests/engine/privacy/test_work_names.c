@@ -1,0 +1,60 @@
+/* test_work_names.c - what the paths of a task's files say. */
+#include "engine/privacy/work_names.h"
+
+#include "base/util/text_scan.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+
+#include <cmocka.h>
+
+static void expect(bool (*judge)(const char *path), bool wanted, const char *paths)
+{
+    for (struct st_str rest = st_str_of(paths); rest.n > 0;) {
+        char path[100];
+        struct st_str word = st_take_until(&rest, ' ');
+        (void)snprintf(path, sizeof path, "%.*s", (int)word.n, word.p);
+        if (judge(path) != wanted)
+            fail_msg("%s is judged wrongly", path);
+    }
+}
+
+static void test_credentials(void **state)
+{
+    (void)state;
+    expect(st_path_is_credential_file, true,
+           ".env api/.env.local prod.env .netrc .aws/credentials id_rsa credentials.json a.p12");
+    expect(
+        st_path_is_credential_file, false,
+        ".env.example .env.dist id_rsa.pub ca.pem secrets.py docs/secrets.md tokens.json env.js");
+}
+
+static void test_output(void **state)
+{
+    (void)state;
+    expect(
+        st_path_is_output, true,
+        "dist/ web/node_modules/a.js build/src/a.c .next/a.js src/generated/a.ts env/bin/a.py a.o");
+    expect(st_path_is_output, false, "lib/ web/lib/a.js src/build/a.py builders/a.py build.js");
+}
+
+static void test_links(void **state)
+{
+    (void)state;
+    assert_true(st_link_leads_out("a", ST_STR("/usr/lib")));
+    assert_true(st_link_leads_out("a", ST_STR("../b")));
+    assert_true(st_link_leads_out("a/b", ST_STR("./c/../../../d")));
+    assert_false(st_link_leads_out("a/b", ST_STR("../c")));
+    assert_false(st_link_leads_out("a", ST_STR("..b")));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_credentials),
+        cmocka_unit_test(test_output),
+        cmocka_unit_test(test_links),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
