@@ -37,6 +37,8 @@ program_alone() {
     esac
     unset STRATA_DIR STRATA_STATE_DIR STRATA_AGENT GIT_DIR GIT_WORK_TREE CLAUDE_ENV_FILE CI GITHUB_RUN_ID CI_JOB_ID
     unset GITHUB_RUN_ATTEMPT GITHUB_JOB
+    # These choose a client's account, which would be part of the name of a run's wait.
+    unset "${!ANTHROPIC_@}" "${!OPENAI_@}" "${!GOOGLE_@}" OPENROUTER_API_KEY AWS_PROFILE GH_TOKEN GITHUB_TOKEN XDG_DATA_HOME
     unset "${!CLAUDE@}" "${!CODEX_@}" "${!COPILOT_@}" "${!GEMINI_@}" "${!OPENCODE@}" "${!CURSOR_@}" "${!STRATA_OPEN@}"
 }
 
