@@ -22,7 +22,8 @@ class Project:
 
 NODE = Project(
     {".gitignore": "node_modules\npackage-lock.json\n",
-     "package.json": '{"scripts": {"test": "node --test"}, "dependencies": {"six": "file:six"}}\n',
+     "package.json": '{"scripts": {"test": "node all.js"}, "dependencies": {"six": "file:six"}}\n',
+     "all.js": "for (const file of require('fs').globSync('*.test.js')) require('./' + file)\n",
      "six/package.json": '{"name": "six", "version": "1.0.0"}\n', "six/index.js": "module.exports = 6\n"},
     "npm install --offline --no-audit", "npm test",
     ("{}.test.js", "console.log('passed-' + require('six') * 7)"))
