@@ -2,6 +2,8 @@
 #include "api/grants/outdated_files.h"
 
 #include "api/files/commands/differences.h"
+#include "api/files/git/unfinished_pull.h"
+#include "api/files/git/users_git.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/rules/stuck_files.h"
 #include "api/files/update/dead_holders.h"
@@ -85,6 +87,15 @@ static bool is_taken_back(const struct st_file_entry *e)
     return is_missing || (has_old_text && e->refusal == ST_REFUSAL_NONE);
 }
 
+/* No update has read the file since it changed, so an autostash may have set it back. */
+static bool may_be_set_back(strata *s, const struct st_file_entry *e)
+{
+    struct st_file_stamp stamp = {0};
+    (void)st_files_stamp(s, e->path, &stamp);
+    return !st_file_stamp_equal(&stamp, &e->stamp) &&
+           (st_git_is_in_young_rebase(s) || st_users_git_is_running(s));
+}
+
 static const char *why_unwritten(const struct st_grant_step *step, const char *path)
 {
     strata *s = step->s;
@@ -97,6 +108,8 @@ static const char *why_unwritten(const struct st_grant_step *step, const char *p
         return NULL;
     if (e->problem == ST_PROBLEM_UNREADABLE)
         return "an edit needs a dropped version";
+    if (may_be_set_back(s, e))
+        return "Git may have set it back";
 
     bool lacks_edits = true;
     if (st_lib_begin(s) == STRATA_OK) {

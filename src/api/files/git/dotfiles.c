@@ -4,6 +4,7 @@
 #include "api/files/git/hook_marks.h"
 #include "api/files/git/texts.h"
 #include "api/files/list/followed_links.h"
+#include "api/files/versions/presence.h"
 #include "api/internal/home_repository.h"
 #include "base/git/git_layout.h"
 #include "engine/privacy/client_homes.h"
@@ -74,16 +75,12 @@ static bool has_committed_since(const struct repository_walk *walk, int64_t time
 /* Git can only write a text that it has had. A later commit of that text shows that a writer has saved it. */
 static bool has_written(struct repository_walk *walk, const char *place, int64_t changed_ns)
 {
-    /* `diff-files` compares the times of the index entry, which a writer's save does not renew. */
     ST_AUTO(st_buf_release) struct st_buf said = st_buf_new();
-    bool is_as_staged = ask(walk, &said, "ls-files", "--stage", "--", place) && said.n > 0 &&
-                        ask(walk, NULL, "diff-files", "--quiet", "--", place);
-    if (!is_as_staged)
+    if (!ask(walk, &said, "hash-object", "--", place))
         return false;
 
-    struct st_str entry = st_buf_str(&said);
-    (void)st_take_until(&entry, ' ');
-    struct st_str blob = st_take_until(&entry, ' ');
+    struct st_str line = st_buf_str(&said);
+    struct st_str blob = st_take_until(&line, '\n');
     char option[ST_OBJECT_ID_SIZE + 16];
     (void)snprintf(option, sizeof option, "--find-object=%.*s", (int)blob.n, blob.p);
     if (!ask(walk, &said, "log", "-1", "-m", "-s", "--format=%ct", option, "--ignore-missing",
@@ -109,13 +106,19 @@ static bool has_removed(struct repository_walk *walk, const char *place, int64_t
            said.n == 0;
 }
 
-enum st_dotfiles_act st_dotfiles_last_act(const struct st_tracked *t, const struct st_file_facts *f)
+static bool is_new(struct st_tracked *t)
+{
+    return t->e->content == 0 && st_tracked_read(t) == STRATA_OK && !st_tracked_is_deleted(t);
+}
+
+enum st_dotfiles_act st_dotfiles_last_act(struct st_tracked *t, const struct st_file_facts *f)
 {
     bool is_missing = f->disk == ST_DISK_VANISHED;
-    bool is_replaced = f->disk == ST_DISK_CHANGED && t->e->content != 0 &&
-                       !st_file_is_same_inode(t->path, &t->e->stamp);
+    bool is_replaced = f->disk == ST_DISK_CHANGED && !st_file_is_same_inode(t->path, &t->e->stamp);
     bool is_explained = f->git.step != ST_GIT_NONE && f->git.is_unedited;
     if (!(is_missing || is_replaced) || is_explained || !st_files_have_links(t->s))
+        return ST_DOTFILES_NONE;
+    if (is_replaced && is_new(t))
         return ST_DOTFILES_NONE;
 
     struct st_pathname place = st_place_of(t->s, t->e->path);
@@ -127,7 +130,9 @@ enum st_dotfiles_act st_dotfiles_last_act(const struct st_tracked *t, const stru
             continue;
         if (st_git_has_fresh_lock(walk.git.dir))
             return ST_DOTFILES_AT_WORK;
-        if (written_ns(&walk, "index") < changed_ns)
+
+        /* `git restore --source` only locks the index, which changes the directory. */
+        if (written_ns(&walk, is_missing ? "index" : ".") < changed_ns)
             continue;
 
         if (is_missing && has_removed(&walk, place.text, changed_ns))

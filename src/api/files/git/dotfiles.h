@@ -21,8 +21,7 @@ enum st_dotfiles_act {
 };
 
 /* What that Git has done to a file that was just read. */
-enum st_dotfiles_act st_dotfiles_last_act(const struct st_tracked *t,
-                                          const struct st_file_facts *facts);
+enum st_dotfiles_act st_dotfiles_last_act(struct st_tracked *t, const struct st_file_facts *facts);
 /* `git clean` leaves no trace. So if a whole skill has gone from a home that is under Git, it may be the cause of all
  * that has gone there. */
 void st_dotfiles_observe_cleaning(strata *s, struct st_file_facts *files, size_t count);

@@ -114,9 +114,20 @@ static bool precedes_first_write(struct st_git_activity *a, const char *path, in
     return !is_copied_mark && changed_ns != 0 && changed_ns < (int64_t)index.birth_ns;
 }
 
+/* `jj commit` moves HEAD and renews the index, but writes no file. */
+static bool is_saved_beside_jj(struct st_git_activity *a, int64_t changed_ns)
+{
+    const char *root = a->s->files->root;
+    bool has_only_jj_acted = st_git_has_marks(a) && a->write_mark_ns < a->last.saved_ns &&
+                             st_jj_checkout_ns(root) > a->last.saved_ns;
+    return has_only_jj_acted && changed_ns != 0 && !st_jj_has_written(root, changed_ns);
+}
+
 int64_t st_git_last_write_ns(struct st_git_activity *a, const char *path, int64_t changed_ns)
 {
     if (a->move_count == 0 && a->now.stamps.index == a->last.stamps.index)
+        return 0;
+    if (is_saved_beside_jj(a, changed_ns))
         return 0;
     if (!marks_are_complete(a))
         return ST_GIT_WRITE_UNKNOWN;

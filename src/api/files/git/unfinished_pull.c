@@ -47,6 +47,11 @@ bool st_git_is_in_young_rebase(const strata *s)
     return start_ms != 0 && start_ms <= now_ms && now_ms < start_ms + YOUNG_REBASE_MS;
 }
 
+bool st_git_rebase_has_stopped(const strata *s)
+{
+    return st_exists(rebase_file(s, "stopped-sha").text);
+}
+
 /* --- stashes ---------------------------------------------------------------------------------- */
 
 /* 0: Git has no such object. Unlike a question for the object's id, this needs no process of its own. */

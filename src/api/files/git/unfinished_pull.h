@@ -10,6 +10,8 @@
 /* Git stops a rebase if a file changes between two of its steps. So during its first minute, Strata writes none.
  * A rebase that lasts longer waits for the user, and must not keep the files from syncing. */
 bool st_git_is_in_young_rebase(const strata *s);
+/* At a conflict, or for an edit. */
+bool st_git_rebase_has_stopped(const strata *s);
 
 /* Whether a hook runs this update, and Git will still apply an autostash. */
 bool st_git_awaits_autostash(struct st_git_activity *a);

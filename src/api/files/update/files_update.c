@@ -341,6 +341,7 @@ void st_files_update_locked(strata *s, unsigned flags)
 
     if (w.git != NULL)
         w.git->has_visited_all = !w.later && !w.defers_deletions;
+    f->awaits_git |= w.awaits_git || f->has_met_git;
     if (scans(flags) && !w.awaits_git) {
         f->changed_tracked |= r->git_mark != git_mark;
         r->git_mark = git_mark;
@@ -364,7 +365,7 @@ static int skip_for_rebase(strata *s, bool must_update)
         return st_lib_fail(s, ST_TIMEOUT, ST_REASON_REBASING);
     if (!s->files->has_skipped_update && s->files->caller == ST_CALLED_BY_USER)
         st_lib_notice(s, ST_REASON_REBASING);
-    s->files->has_skipped_update = true;
+    s->files->has_skipped_update = s->files->awaits_git = true;
     return STRATA_OK;
 }
 
@@ -396,7 +397,10 @@ static int update_once(strata *s, unsigned flags, bool *again)
     s->files->has_skipped_update |= code == ST_TIMEOUT;
     if (code != STRATA_OK)
         return code == ST_TIMEOUT && !must_wait ? STRATA_OK : code;
-    if (st_git_is_in_young_rebase(s))
+
+    /* An abort would take the edits of a lock's holder away. Nothing changes while the rebase stands still. */
+    bool may_read = must_wait && st_git_rebase_has_stopped(s);
+    if (st_git_is_in_young_rebase(s) && !may_read)
         return st_files_end(s, skip_for_rebase(s, must_wait));
     if (s->files->loaded)
         st_files_update_locked(s, must_wait ? flags : flags | ST_FILES_AWAIT_QUIET);
@@ -419,7 +423,7 @@ int strata_files_update(strata *s, unsigned flags, strata_files_result *result)
     int code = STRATA_OK;
     bool again = true;
     for (int i = 0; code == STRATA_OK && again && i < 4; i++) {
-        s->files->has_met_git = false;
+        s->files->has_met_git = s->files->awaits_git = false;
         code = update_once(s, flags, &again);
         again |= s->files->has_met_git;
         if (s->files->has_met_git)

@@ -51,6 +51,29 @@ stash_is_held_until_its_pop() {
     DOTFILES=.dotfiles stash_is_held_until_its_pop
 }
 
+@test "a restore from an older commit is held" {
+    share_two_rules
+    dot commit -qam two
+    sleep 1
+    dot restore --source HEAD~ .claude/CLAUDE.md
+    sync_homes a b
+    rules_are b 'Be brief.|Answer in German.'
+    has "$(items_of a)" CLAUDE.md
+}
+
+@test "a restore does not bring back a file that another machine has deleted" {
+    share_two_rules
+    dot add .claude/agents
+    dot commit -qm agents
+    rm b/.claude/agents/review.md
+    sync_homes b a
+    sleep 1
+    dot restore .claude/agents
+    sync_homes a b
+    [ ! -e b/.claude/agents/review.md ]
+    has "$(items_of a)" review.md
+}
+
 @test "an edit after a restore is shared, and removes nothing" {
     share_two_rules
     dot restore .claude

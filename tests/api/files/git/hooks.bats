@@ -180,4 +180,12 @@ answer() { # answer FOLDER NAME: of the first item
     notes_have_gained
     [ ! -e b/new.md ]
     nobody_asks
+
+    put a/trip.md '- ferry'
+    sed -i /plants/d a/notes.md
+    "$STRATA_JJ" -R a commit -m trip
+    exchange
+    both_read trip.md '- ferry'
+    both_read notes.md '- train' '- dentist on Monday'
+    nobody_asks
 }

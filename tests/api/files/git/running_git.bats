@@ -70,6 +70,60 @@ end_commit() {
     reads seen 101
 }
 
+take_number() { # take_number FOLDER
+    strata -C "$1" lock number.txt -- sh -c "cd '$PWD/$1'"' && echo $(($(cat number.txt) + 1)) >next && mv next number.txt'
+}
+
+# HEAD of a has the number 100, and a commit to rebase.
+share_number() {
+    put a/number.txt 100
+    share_notes
+    echo '- tent' >>a/notes.md
+    commit a
+    exchange
+}
+
+stop_in_rebase() {
+    GIT_SEQUENCE_EDITOR='sed -i s/^pick/edit/' git -C a rebase -q -i --autostash HEAD~
+}
+
+@test "a lock is refused while an autostash has set its file back" {
+    share_number
+    take_number b
+    exchange
+    stop_in_rebase
+    reads a/number.txt 100
+    try 116 -C a lock number.txt -- true
+
+    git -C a rebase --continue
+    take_number a
+    reads a/number.txt 102
+}
+
+@test "a number that is taken during a stopped rebase outlives the abort" {
+    share_number
+    stop_in_rebase
+    take_number a
+    git -C a rebase --abort
+    take_number b
+    reads b/number.txt 102
+}
+
+@test "the service writes an edit soon after the Git command has ended" {
+    put a/trip.md '- ferry'
+    share_notes
+    begin_commit
+    echo '- rent' >>b/trip.md
+    syncs b
+    timeout 60 "$STRATA" -C a sync --watch auto >said 2>&1 3>&- &
+    local service=$!
+    eventually grep -q 'is running here' said
+    sleep 5 # the service is idle then, and its next round is far away
+    end_commit
+    eventually grep -q rent a/trip.md
+    kill $service
+}
+
 @test "a Git command in another folder, or one that only reads, stops nothing" {
     share_notes
     mkfifo requests
@@ -163,6 +217,20 @@ end_commit() {
     exchange
     notes_have_gained
     nobody_asks
+}
+
+@test "a popped stash does not bring back a file that another machine has deleted" {
+    share_notes
+    put a/new.md '- milk'
+    exchange
+    git -C a stash -q
+    rm b/new.md
+    syncs b a
+
+    git -C a stash pop -q
+    exchange
+    [ ! -e b/new.md ]
+    asks_about a new.md
 }
 
 @test "a real merge of a branch's queue prints no note" {
