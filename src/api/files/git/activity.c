@@ -2,7 +2,9 @@
 #include "api/files/git/activity.h"
 
 #include "base/git/git_layout.h"
+#include "base/os/process.h"
 #include "base/util/alloc.h"
+#include "base/util/text_scan.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -281,6 +283,16 @@ static void add_usual_branch(const struct st_git_activity *a, struct st_buf *rev
     add_revision(revisions, "", a->upstream);
 }
 
+/* `git merge` has not written MERGE_HEAD yet. But it sets a variable GITHEAD_ID for each commit that it merges. */
+static void add_merged_commits(struct st_buf *revisions)
+{
+    for (const char *const *variable = st_process_environment(); *variable != NULL; variable++) {
+        struct st_str rest = st_str_of(*variable);
+        if (st_take_text(&rest, "GITHEAD_"))
+            st_buf_add_line(revisions, st_take_until(&rest, '='));
+    }
+}
+
 static void read_changes(struct st_git_activity *a, const char *const *args, struct st_str input)
 {
     if (!st_git_list_tracked(a, (struct st_git_call){args, .input = input, .out = &a->log}))
@@ -300,8 +312,10 @@ static void list_changes(struct st_git_activity *a)
 {
     ST_AUTO(st_buf_release) struct st_buf revisions = begin_revisions(a);
     add_revision(&revisions, "", a->now.head);
-    if (a->s->files->is_merge_driver)
+    if (a->s->files->is_merge_driver) {
         add_usual_branch(a, &revisions);
+        add_merged_commits(&revisions);
+    }
     for (size_t i = 0; i < a->move_count; i++)
         if (a->moves[i].reads_files)
             st_buf_add_line(&revisions, a->moves[i].commit);

@@ -69,7 +69,8 @@ struct st_git_activity {
     struct st_git_listing index, last_index, written_index, filtered;
 };
 
-/* Starts Git only if it has acted. In the merge driver, the new commits include those of the upstream branch. */
+/* Starts Git only if it has acted. In the merge driver, the new commits include those of the upstream branch
+ * and of the merged one. */
 int st_git_activity(strata *s, struct st_git_activity **out);
 int st_git_activity_check(struct st_git_activity *a);
 void st_git_activity_close(strata *s);

@@ -226,13 +226,18 @@ join_after_web_removes() { # join_after_web_removes PATH...
     commit a
     exchange
     sed -i s/Tuesday/Friday/ b/notes.md
+    strata -C b status >/dev/null
+    echo '- rent' >>a/notes.md
+    syncs a b
+    sed -i s/train/bus/ a/notes.md
+    commit a
     publish b origin HEAD:side
     syncs b
 
     git -C a fetch -q
     hasnt "$(git -C a merge --no-edit origin/side 2>&1)" strata:
     exchange
-    both_read notes.md '- train' '- dentist on Friday' '- plants'
+    both_read notes.md '- bus' '- dentist on Friday' '- plants' '- rent'
     nobody_asks
 }
 
