@@ -1,6 +1,7 @@
 /* uncommitted.c - see uncommitted.h. */
 #include "api/files/commands/uncommitted.h"
 
+#include "api/commits/change_record.h"
 #include "api/commits/git_tree.h"
 #include "api/commits/worktree_state.h"
 #include "api/files/commands/own_changes.h"
@@ -201,19 +202,24 @@ static bool is_link_to_packages(const struct tree_survey *v, const char *path)
            st_link_leads_out(path, st_str_of(destination));
 }
 
-static bool commit_has(struct tree_survey *v, struct st_str commit, const char *path)
+static bool commit_has(struct tree_survey *v, const char *commit, const char *path)
 {
     char name[ST_PATH_SIZE], id[ST_OBJECT_ID_SIZE];
-    (void)snprintf(name, sizeof name, "%.*s:%s", (int)commit.n, commit.p, path);
+    (void)snprintf(name, sizeof name, "%s:%s", commit, path);
     return st_git_resolve(&v->tree.git, name, id);
 }
 
-/* To commit such a file again would undo the agent's `git rm --cached`. */
+/* To commit such a file again would undo the agent's `git rm --cached`. After a reset to a commit below the
+ * base, no commit of the agent has removed it. */
 static bool was_taken_out(struct tree_survey *v, const char *path)
 {
+    char base[ST_OBJECT_ID_SIZE];
     struct st_str bases = st_tree_state_text(&v->state, ST_TREE_BASES);
-    return bases.n > 0 && !has_changed_since_setup(v, path) &&
-           commit_has(v, st_take_until(&bases, '\n'), path) && !commit_has(v, ST_STR("HEAD"), path);
+    if (!st_take_id(&bases, '\n', base) || has_changed_since_setup(v, path))
+        return false;
+
+    return commit_has(v, base, path) && !commit_has(v, "HEAD", path) &&
+           st_git_is_ancestor(&v->tree.git, base, "HEAD");
 }
 
 /* If a file was committed before its rule in .gitattributes, Git calls it modified right after the checkout. */
