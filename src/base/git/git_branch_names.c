@@ -7,7 +7,6 @@
 #include <stdlib.h>
 
 #define USUAL_PREFIX "strata/"
-#define OTHER_PREFIX "strata-"
 
 static bool is_packed(const char *common, const char *ref)
 {
@@ -40,14 +39,15 @@ const char *st_git_branch_prefix(const char *tree, const char *remote)
     struct st_pathname ref = {"refs/heads/strata"};
     if (remote != NULL)
         ref = st_path_in("refs/remotes", "%s/strata", remote);
-    return has_ref(tree, ref.text) ? OTHER_PREFIX : USUAL_PREFIX;
+    return has_ref(tree, ref.text) ? ST_GIT_OTHER_PREFIX : USUAL_PREFIX;
 }
 
 /* A task keeps its branch if the user removes the branch `strata`. */
 void st_git_task_branch(const char *tree, const char *task, char *out, size_t size)
 {
-    bool has_other = has_ref(tree, st_path_in("refs/heads", OTHER_PREFIX "task-%s", task).text);
-    const char *prefix = has_other ? OTHER_PREFIX : st_git_branch_prefix(tree, NULL);
+    bool has_other =
+        has_ref(tree, st_path_in("refs/heads", ST_GIT_OTHER_PREFIX "task-%s", task).text);
+    const char *prefix = has_other ? ST_GIT_OTHER_PREFIX : st_git_branch_prefix(tree, NULL);
     (void)snprintf(out, size, "%stask-%s", prefix, task);
 }
 
@@ -55,7 +55,7 @@ bool st_git_take_own_branch(struct st_str *name, const char *kind)
 {
     struct st_str rest = *name;
     (void)st_take_text(&rest, "refs/heads/");
-    bool has_prefix = st_take_text(&rest, USUAL_PREFIX) || st_take_text(&rest, OTHER_PREFIX);
+    bool has_prefix = st_take_text(&rest, USUAL_PREFIX) || st_take_text(&rest, ST_GIT_OTHER_PREFIX);
     if (!has_prefix || !st_take_text(&rest, kind))
         return false;
 

@@ -8,6 +8,8 @@
 
 #include "base/git/git_layout.h"
 
+#define ST_GIT_OTHER_PREFIX "strata-"
+
 /* Patterns for the references of one kind, such as "task-", as two arguments. */
 #define ST_GIT_OWN_BRANCHES(kind) ("refs/heads/strata/" kind "*"), ("refs/heads/strata-" kind "*")
 

@@ -87,7 +87,11 @@ static int name_branch(struct land_request *r)
         if (!isalnum((unsigned char)*at))
             *at = '-';
 
-    const char *prefix = st_git_branch_prefix(g->root, r->target->remote);
+    /* An open pull request keeps its branch if the remote's branch `strata` goes. */
+    const char *target = r->task->rule.target;
+    const char *remote = land_format(g, "%.*s", (int)strcspn(target, "/"), target);
+    bool had_other = st_text_starts(st_str_of(r->record.branch), ST_GIT_OTHER_PREFIX);
+    const char *prefix = had_other ? ST_GIT_OTHER_PREFIX : st_git_branch_prefix(g->root, remote);
     const char *name = land_format(g, "%s%.6s/task-%s", prefix, status.workspace, task);
     if (r->record.retired > 0)
         name = land_format(g, "%s_%" PRIu64, name, r->record.retired + 1);

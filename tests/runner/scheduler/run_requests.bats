@@ -70,7 +70,7 @@ teardown() {
 is_not_blamed_for() { # is_not_blamed_for METHOD_OF_THE_FORGE
     export -f forge_merges as_team branch_of forge_says
     strata add first
-    run strata run -- touch work
+    run timeout 60 "$STRATA" run -- touch work
     forge_wants 1 more
     run strata run -- bash -c "forge_merges 1 $1 && touch more"
     has "$output" "task 1 submitted"
@@ -89,7 +89,7 @@ is_not_blamed_for() { # is_not_blamed_for METHOD_OF_THE_FORGE
 
 @test "cancel names the pull request that stays open" {
     strata add first
-    run strata run -- touch work
+    run timeout 60 "$STRATA" run -- touch work
     has "$(strata cancel 1 2>&1)" "can still be merged: $ADDRESS/1"
 }
 
@@ -123,4 +123,12 @@ is_not_blamed_for() { # is_not_blamed_for METHOD_OF_THE_FORGE
     run env PATH="$TOP/few" "$STRATA" run --try -- sh
     same "$status" 1
     has "$output" "the program gh is missing"
+}
+
+@test "a remote's branch named strata stops no pull request" {
+    git push -q origin HEAD:refs/heads/strata
+    strata add first
+    run timeout 60 "$STRATA" run -- touch work
+    has "$output" "first: waits for its pull request $ADDRESS/1"
+    has "$(git ls-remote origin)" refs/heads/strata-
 }

@@ -99,3 +99,11 @@ setup() {
     same "$(git show main:uncommitted main:seen-2 main:committed main:seen-3 | xargs)" "early early early hidden"
     same "$(strata report | grep -c "without a sandbox")" 2
 }
+
+@test "work from the sandbox lands on a branch named strata" {
+    git switch -qc strata
+    person 0 rules --land strata
+    try 0 run claude
+    same "$(git show strata:seen-1)" hidden
+    same "$(git branch --format='%(refname:short)' | xargs)" "main strata"
+}
