@@ -7,6 +7,7 @@ load ../../support/run
 
 setup() {
     in_landing_repository
+    without_sandbox
 }
 
 # As Claude Code, it looks at its limit after each step. A step costs 1 USD, and adds a line to the task's file.
