@@ -399,7 +399,8 @@ static int update_once(strata *s, unsigned flags, bool *again)
         return code == ST_TIMEOUT && !must_wait ? STRATA_OK : code;
 
     /* An abort would take the edits of a lock's holder away. Nothing changes while the rebase stands still. */
-    bool may_read = must_wait && st_git_rebase_has_stopped(s);
+    bool is_release = must_wait && (flags & STRATA_FILES_EDITS) != 0;
+    bool may_read = is_release && st_git_rebase_has_stopped(s);
     if (st_git_is_in_young_rebase(s) && !may_read)
         return st_files_end(s, skip_for_rebase(s, must_wait));
     if (s->files->loaded)
