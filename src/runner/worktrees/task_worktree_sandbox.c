@@ -3,10 +3,10 @@
  *
  * Each has its own references. The target is copied into the tree, and the task's branch out of it.
  */
+#include "api/commits/git_harm.h"
 #include "api/commits/git_target.h"
 #include "runner/worktrees/task_worktree.h"
 
-#include "api/commits/git_harm.h"
 bool task_tree_is_confined(const struct own_tree *t)
 {
     return st_tree_is_confined(t->path.text);
