@@ -262,11 +262,14 @@ except strata.StrataError as error: print(error.code)'
     put a/.gitignore cache.db
     begin
     for folder in a b; do
-        run -0 under cache.db $folder 'echo 1 >cache.db'
-        syncs $folder # the note that this file stays local may come one command later
         gives "" under .lock $folder ': >.lock'
         gives "" under .claude $folder 'mkdir .claude'
     done
+
+    # These come last, because any later command may note that the file stays local.
+    run -0 under cache.db a 'echo 1 >cache.db'
+    syncs a
+    run -0 under cache.db b 'echo 1 >cache.db'
 }
 
 @test "--strict-files covers a name that cannot be shared" {
