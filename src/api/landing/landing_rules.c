@@ -260,8 +260,9 @@ bool st_group_climb_enters(struct st_group_climb *climb, const char *group)
     return true;
 }
 
+/* If the task has no channel, `channel` gets the scope of that of its nearest group. */
 static enum st_code read_groups(strata *s, const struct st_record *r, const char *first,
-                                struct st_landing_rule *rule)
+                                char channel[ST_SCOPE_SIZE], struct st_landing_rule *rule)
 {
     char group[ST_SCOPE_SIZE];
     snprintf(group, sizeof group, "%s", first);
@@ -274,17 +275,31 @@ static enum st_code read_groups(strata *s, const struct st_record *r, const char
         code = read_task_scopes(s, group, (char[ST_SCOPE_SIZE]){""}, rule);
         if (code != ST_OK)
             return code;
+        if (strcmp(channel, ST_CHANNEL_SCOPE ST_CHANNEL_DEFAULT) == 0)
+            strcpy(channel, standing.channel_scope);
         strcpy(group, standing.parent);
     }
     return ST_OK;
 }
 
+static enum st_code read_groups_and_channel(strata *s, const struct st_record *r,
+                                            const struct standing *standing,
+                                            struct st_landing_rule *rule)
+{
+    char channel[ST_SCOPE_SIZE];
+    strcpy(channel, standing->channel_scope);
+    enum st_code code = read_groups(s, r, standing->parent, channel, rule);
+    if (code == ST_OK)
+        code = st_landing_scope_read(s, standing->channel_scope, rule);
+
+    bool is_of_group = strcmp(channel, standing->channel_scope) != 0;
+    return code == ST_OK && is_of_group ? st_landing_scope_read(s, channel, rule) : code;
+}
+
 static enum st_code read_inherited(strata *s, const struct st_record *r,
                                    const struct standing *standing, struct st_landing_rule *rule)
 {
-    enum st_code code = read_groups(s, r, standing->parent, rule);
-    if (code == ST_OK)
-        code = st_landing_scope_read(s, standing->channel_scope, rule);
+    enum st_code code = read_groups_and_channel(s, r, standing, rule);
     if (code == ST_OK)
         code = st_landing_scope_read(s, "", rule);
     return code;
@@ -297,9 +312,7 @@ static enum st_code read_place_of(strata *s, const struct st_record *r, const ch
     struct standing standing;
     enum st_code code = read_standing(s, r, entity, &standing);
     if (code == ST_OK)
-        code = read_groups(s, r, standing.parent, rule);
-    if (code == ST_OK)
-        code = st_landing_scope_read(s, standing.channel_scope, rule);
+        code = read_groups_and_channel(s, r, &standing, rule);
     return code == ST_NOT_FOUND ? ST_OK : code;
 }
 

@@ -48,6 +48,26 @@ static int lands_elsewhere(strata *s, struct hand_in *h, const char *task, bool 
     return code;
 }
 
+static bool has_other_channel(strata *s, const char *id, const char *other)
+{
+    strata_task t;
+    char channel[STRATA_NAME_SIZE_MAX + 1];
+    if (strata_task_get(s, id, &t) != STRATA_OK)
+        return false;
+
+    snprintf(channel, sizeof channel, "%s", t.channel);
+    return strata_task_get(s, other, &t) == STRATA_OK && strcmp(t.channel, channel) != 0;
+}
+
+/* Repositories that share a ledger may each have a `main`. But one lacks even the commit that the other's work began from. */
+static bool is_foreign(struct hand_in *h, const strata_range *range)
+{
+    for (size_t i = 0; i < range->span_count; i++)
+        if (st_git_has_commit(&h->tree.git, range->spans[i].from))
+            return false;
+    return range->has_landed;
+}
+
 int st_find_lost_prerequisite(strata *s, const char *id, struct st_map *seen,
                               struct st_lost_prerequisite *lost)
 {
@@ -83,7 +103,7 @@ int st_find_lost_prerequisite(strata *s, const char *id, struct st_map *seen,
             code = strata_task_range(s, name, 0, &range);
         if (code != STRATA_OK)
             return code;
-        if (is_elsewhere)
+        if (is_elsewhere || (has_other_channel(s, id, name) && is_foreign(&h, &range)))
             continue;
 
         /* The tasks in between are likely to have altered the change of an indirect one. */

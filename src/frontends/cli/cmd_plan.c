@@ -6,6 +6,7 @@
 #include "frontends/cli/import_identity.h"
 #include "frontends/cli/plan_input.h"
 #include "frontends/cli/run/plan_screen.h"
+#include "frontends/cli/run/run_budget.h"
 #include "frontends/cli/run/work_options.h"
 #include "runner/clients/client.h"
 #include "runner/host/child.h"
@@ -467,6 +468,7 @@ static int run_planning(struct planning *g)
         return c->status;
 
     budget.client = g->client.client;
+    run_budget_warn_of_unused(c, &budget);
     g->client.budget = work_budget_of(cli_host(c), &budget);
     status = split(g);
     if (status == 0 && g->is_up_to_date)

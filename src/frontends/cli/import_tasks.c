@@ -1,8 +1,11 @@
 /* import_tasks.c - see import_tasks.h. */
 #include "frontends/cli/import_tasks.h"
 
+#include "actions/output/job_instructions.h"
 #include "actions/output/plan_files.h"
+#include "actions/output/remarks.h"
 #include "engine/causal/stage.h"
+#include "engine/causal/task.h"
 #include "engine/core/own_entities.h"
 #include "engine/core/stored_phrases.h"
 #include "engine/markdown/task_words.h"
@@ -326,6 +329,37 @@ static const char *digest_of(struct cli *c, const struct cli_task_import *reques
     return cli_format(c, "%s" PLAN_DIGEST_SPLIT "%s", im->digest, is_anew ? PLAN_DIGEST_ANEW : "");
 }
 
+/* As with `add`, a new task gets the channel of the agent's task. Only a dry run tells which are new. */
+static int import_for_job(struct task_transfer *t, const char *own_task,
+                          const strata_import_plan *plan, const struct st_import_merge *merge)
+{
+    struct cli *c = t->c;
+    struct import_changes *changes = t->changes;
+    strata_import_plan preview = *plan;
+    preview.dry_run = true;
+
+    strata_task own;
+    int code = st_task_import_merging(c->s, &preview, merge, &changes->counts);
+    if (code == STRATA_OK)
+        code = strata_task_get(c->s, own_task, &own);
+    if (code != STRATA_OK)
+        return code;
+
+    bool has_channel = strcmp(own.channel, ST_CHANNEL_DEFAULT) != 0;
+    for (size_t i = 0; has_channel && i < t->im->task_count; i++)
+        if (changes->tasks[i].effect == STRATA_IMPORT_ADDS && t->im->tasks[i].channel == NULL)
+            t->im->tasks[i].channel = import_keep(t->im, st_str_of(own.channel));
+
+    import_changes_release(changes);
+    code = st_task_import_merging(c->s, plan, merge, &changes->counts);
+
+    const char *remark = cli_format(c, ST_PHRASE_ADDED_BY "%s", own_task);
+    for (size_t i = 0; code == STRATA_OK && !plan->dry_run && i < changes->count; i++)
+        if (changes->tasks[i].effect == STRATA_IMPORT_ADDS)
+            remark_write(c->s, changes->tasks[i].id, REMARK_ADDED, remark);
+    return code;
+}
+
 int cli_import_merge(struct cli *c, const struct cli_task_import *request, struct import *im,
                      struct import_changes *changes)
 {
@@ -374,7 +408,10 @@ int cli_import_merge(struct cli *c, const struct cli_task_import *request, struc
                                     .source = request->source,
                                     .is_silent = request->is_silent,
                                     .report = take_report};
-    int code = st_task_import_merging(c->s, &plan, &merge, &changes->counts);
+    struct st_job_note job;
+    int code = job_of_caller(c->s, c->agent, &job)
+                   ? import_for_job(&t, job.task, &plan, &merge)
+                   : st_task_import_merging(c->s, &plan, &merge, &changes->counts);
     if (code != STRATA_OK)
         return refuse(&t, code);
 

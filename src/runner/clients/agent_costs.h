@@ -26,6 +26,11 @@ struct agent_costs {
     struct cost_conversation conversations[COST_CONVERSATIONS_MAX];
     size_t conversation_count;
     bool is_estimate; /* some of the tokens are a guess; see agent_costs_estimate() */
+    /* What the steps so far cost at a high price, for a client that may not reach its report. */
+    struct {
+        uint64_t dollars;
+        uint64_t last_step; /* a checksum of its id */
+    } streamed;
     /* private */
     uint64_t sums[COST_MEASURES]; /* of the events that report only their own cost */
     char current[COST_ID_SIZE];   /* see agent_costs_name_current() */

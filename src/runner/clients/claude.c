@@ -281,10 +281,51 @@ static const struct cost_source costs[] = {
 static const char *const model_tokens[] = {"inputTokens", "outputTokens", "cacheReadInputTokens",
                                            "cacheCreationInputTokens"};
 
+/* Dollars for a million tokens of input, and so millionths for one. Both err on the high side. */
+#define SMALL_MODEL_PRICE 6
+#define ANY_MODEL_PRICE   15
+/* The other prices, in relation to that of input. */
+#define OUTPUT_FACTOR      5
+#define CACHE_WRITE_FACTOR 2
+#define CACHE_READ_DIVISOR 10
+#define BYTES_PER_TOKEN    3
+
+static uint64_t tokens_of(const json_t *message, const char *kind)
+{
+    json_int_t count = json_integer_value(json_object_get(json_object_get(message, "usage"), kind));
+    return (uint64_t)MIN(MAX(count, 0), INT32_MAX);
+}
+
+/* Each block of a step is an event, which repeats the usage that was known when the step began. That
+ * lacks most of the output, so the block's size counts too. */
+static void price_step(struct agent_costs *a, const json_t *message)
+{
+    size_t size = json_dumpb(json_object_get(message, "content"), NULL, 0, JSON_COMPACT);
+    uint64_t tokens = size / BYTES_PER_TOKEN * OUTPUT_FACTOR;
+
+    const char *id = out_json_get(message, "id");
+    uint64_t step = st_checksum(id, strlen(id));
+    if (id[0] == '\0' || step != a->streamed.last_step) {
+        tokens += tokens_of(message, "input_tokens");
+        tokens += tokens_of(message, "output_tokens") * OUTPUT_FACTOR;
+        tokens += tokens_of(message, "cache_creation_input_tokens") * CACHE_WRITE_FACTOR;
+        tokens += tokens_of(message, "cache_read_input_tokens") / CACHE_READ_DIVISOR;
+    }
+    a->streamed.last_step = step;
+
+    const char *model = out_json_get(message, "model");
+    bool is_small = strstr(model, "sonnet") != NULL || strstr(model, "haiku") != NULL;
+    uint64_t dollars = tokens * (is_small ? SMALL_MODEL_PRICE : ANY_MODEL_PRICE);
+    a->streamed.dollars = MIN(a->streamed.dollars + dollars, STRATA_AMOUNT_MAX);
+}
+
 /* Takes the tokens of all models. */
 static struct cost_conversation *read_totals(struct agent_costs *a, json_t *event,
                                              struct event_costs *e)
 {
+    const json_t *message = json_object_get(event, "message");
+    if (out_json_has(event, "type", "assistant") && json_event_holds(message, "usage"))
+        price_step(a, message);
     if (!out_json_has(event, "type", "result") || !e->found[COST_DOLLARS])
         return NULL;
 

@@ -26,32 +26,47 @@ static const char *text_at(const json_t *value, struct st_str path)
     return json_string_value(value);
 }
 
-static json_t *read_login(const struct client *client)
+static json_t *read_file(const struct client *client, const char *file)
 {
     const char *named = getenv(client->directory.variable);
     const char *home = getenv("HOME");
     struct st_pathname path = {""};
     if (st_str_of(named).n > 0)
-        path = st_path_in(named, "%s", client->account.file);
+        path = st_path_in(named, "%s", file);
     else if (home != NULL)
-        path = st_path_in(home, ".%s/%s", client->directory.in_home, client->account.file);
+        path = st_path_in(home, ".%s/%s", client->directory.in_home, file);
 
     char *text = st_file_read(path.text, SIZE_MAX, NULL);
-    json_t *login = json_loads(text, JSON_ALLOW_NUL, NULL);
+    json_t *value = json_loads(text, JSON_ALLOW_NUL, NULL);
     free(text);
-    return login;
+    return value;
+}
+
+/* Claude Code's settings can set any of its variables, or name a program that prints the key. */
+static json_t *read_settings(const struct client *client)
+{
+    if (client != &client_claude)
+        return NULL;
+
+    bool is_moved = st_str_of(getenv(client->directory.variable)).n > 0;
+    return read_file(client, is_moved ? "settings.json" : ".claude/settings.json");
 }
 
 static uint64_t with_account(uint64_t sum, const struct client *client)
 {
+    json_auto_t *settings = read_settings(client);
+    sum = with_text(sum, out_json_get(settings, "apiKeyHelper"));
     for (struct st_str rest = st_str_of(client->account.variables); rest.n > 0;) {
         char name[64];
         struct st_str word = st_take_until(&rest, ' ');
         (void)snprintf(name, sizeof name, "%.*s", (int)word.n, word.p);
-        sum = with_text(sum, getenv(name));
+        const char *set =
+            json_string_value(json_object_get(json_object_get(settings, "env"), name));
+        sum = with_text(sum, set != NULL ? set : getenv(name));
     }
 
-    json_auto_t *login = client->account.file != NULL ? read_login(client) : NULL;
+    json_auto_t *login =
+        client->account.file != NULL ? read_file(client, client->account.file) : NULL;
     for (struct st_str rest = st_str_of(client->account.members); rest.n > 0;)
         sum = with_text(sum, text_at(login, st_take_until(&rest, ' ')));
     return sum;

@@ -41,6 +41,7 @@ static bool gets_share(const struct work_budget *b)
 
 struct recent_costs {
     uint64_t ring[RECALLED_MAX];
+    char keys[RECALLED_MAX][STRATA_NAME_SIZE_MAX + 1];
     size_t count;
     bool has_shares;
 };
@@ -51,9 +52,28 @@ static int note_cost(void *arg, const strata_spend *spend)
     bool is_attempt =
         st_text_starts(st_str_of(spend->key), WORK_KEY_PREFIX) && spend->task[0] != '\0';
     bool was_cut_short = recent->has_shares && spend->asked > 0 && spend->spent >= spend->asked;
-    if (is_attempt && spend->spent > 0 && !was_cut_short)
-        recent->ring[recent->count++ % RECALLED_MAX] = spend->spent;
+    if (!is_attempt || spend->spent == 0 || was_cut_short)
+        return 0;
+
+    size_t at = recent->count++ % RECALLED_MAX;
+    recent->ring[at] = spend->spent;
+    (void)snprintf(recent->keys[at], sizeof recent->keys[at], "%s", spend->key);
     return 0;
+}
+
+/* It names the amount, so it no longer matches once an operator has corrected that. */
+static const char *result_of_guess(struct host *h, uint64_t cost)
+{
+    return host_format(h, "its cost is an estimate of %s", strata_amount_text(cost).text);
+}
+
+/* A guess errs on the high side. As the estimate, it would keep later attempts from what is left. */
+static bool is_guess(struct host *h, const char *key, uint64_t cost)
+{
+    strata_operation op;
+    return strata_op_get(h->s, key, &op) == STRATA_OK &&
+           st_str_equal((struct st_str){op.result, op.result_size},
+                        st_str_of(result_of_guess(h, cost)));
 }
 
 /* With an estimate above the limit, or one that needs an approval, no attempt could ever correct it. */
@@ -66,7 +86,8 @@ static int recall_costs(struct work_budget *b)
 
     uint64_t highest = 0;
     for (size_t i = 0; i < RECALLED_MAX; i++)
-        highest = MAX(highest, recent.ring[i]);
+        if (recent.ring[i] > highest && !is_guess(b->h, recent.keys[i], recent.ring[i]))
+            highest = recent.ring[i];
 
     uint64_t possible = MIN(b->limit, b->ask_above);
     uint64_t estimate = MIN(highest, possible);
@@ -108,7 +129,14 @@ int work_budget_check(struct work_budget *b, const char *task)
     int code = strata_budget_each(b->h->s, b->name, take_settings, b);
     if (code == STRATA_OK && b->awaits_recall)
         code = recall_costs(b);
-    return code == STRATA_OK ? st_budget_check(b->h->s, b->name, b->amount, task, &b->left) : code;
+
+    /* The estimate is that of a task. A review needs less, and finished work waits for it. */
+    uint64_t needed = b->amount;
+    if (code == STRATA_OK && b->is_for_review && gets_share(b) && !b->amount_is_fixed) {
+        code = st_budget_check(b->h->s, b->name, 0, task, &b->left);
+        needed = MIN(needed, b->left.unspent);
+    }
+    return code == STRATA_OK ? st_budget_check(b->h->s, b->name, needed, task, &b->left) : code;
 }
 
 /* amount * factor / divisor, rounded down, but at least 1. */
@@ -198,6 +226,15 @@ uint64_t work_budget_least_estimate(const struct work_budget *b)
     return MAX(b->limit / UNCOUNTED_ATTEMPTS_MAX, 1);
 }
 
+/* What is not booked is handed out again. So a guess must cover the steps that the client has shown. */
+static uint64_t guess_cost(const struct work_budget *b, uint64_t estimate)
+{
+    uint64_t rate = b->rate != 0 ? b->rate : STRATA_AMOUNT_ONE;
+    if (b->measure == COST_DOLLARS)
+        estimate = MAX(estimate, scaled(b->costs.streamed.dollars, rate, STRATA_AMOUNT_ONE));
+    return b->share != 0 ? MIN(estimate, b->share) : estimate;
+}
+
 uint64_t work_budget_assume(struct work_budget *b, const char *who)
 {
     struct host *h = b->h;
@@ -209,7 +246,7 @@ uint64_t work_budget_assume(struct work_budget *b, const char *who)
     if (b->amount == 0 && recall_costs(b) != STRATA_OK)
         host_warn(h, "cannot read the earlier costs: %s", strata_last_error(h->s)->message);
 
-    uint64_t estimate = b->amount > 0 ? b->amount : work_budget_least_estimate(b);
+    uint64_t estimate = guess_cost(b, b->amount > 0 ? b->amount : work_budget_least_estimate(b));
     b->is_assumed = true;
     work_count_for_report(h, host_format(h, ST_STOPPED_COST_COUNTER_PREFIX "%s", b->unit),
                           estimate);
@@ -231,18 +268,20 @@ int work_budget_end(struct work_budget *b, uint64_t cost)
         return STRATA_OK;
 
     /* The rest of a stopped task may need much less, and so has to get what is left. */
-    bool is_of_whole_attempt = cost != STRATA_AMOUNT_NONE && b->stopped_cost == 0;
+    bool is_of_whole_attempt = cost != STRATA_AMOUNT_NONE && b->stopped_cost == 0 && !b->is_assumed;
     if (is_of_whole_attempt && cost > b->amount && !b->amount_is_fixed)
         b->amount = cost;
 
     /* A share may be all that is left. If it stayed set aside, one crash would end all runs. */
     if (cost == STRATA_AMOUNT_NONE && b->share != 0 && !b->amount_is_fixed) {
-        cost = MAX(b->amount, work_budget_least_estimate(b));
+        cost = guess_cost(b, MAX(b->amount, work_budget_least_estimate(b)));
         b->is_assumed = true;
     }
 
-    bool is_estimate = b->is_assumed || work_budget_is_estimate(b);
-    const char *result = is_estimate ? "its cost is an estimate" : NULL;
+    const char *result = work_budget_is_estimate(b) ? "its cost is an estimate" : NULL;
+    if (b->is_assumed)
+        result = result_of_guess(b->h, cost);
+
     int code = strata_spend_settle(b->h->s, b->key, cost, NULL);
     if (code == STRATA_OK || code == STRATA_DENIED) /* a person has stated the cost */
         code = strata_op_report(b->h->s, b->key, b->grant.token, result, st_str_of(result).n,

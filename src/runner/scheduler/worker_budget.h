@@ -30,6 +30,7 @@ struct work_budget {
     struct st_budget_left left; /* at the last check */
     uint64_t stopped_cost;      /* of the last run, if its share has stopped it */
     /* Of the current run. */
+    bool is_for_review;   /* then a share may be the last of the budget, even below `amount` */
     uint64_t share;       /* set aside instead of `amount`; 0: the client cannot stop itself */
     uint64_t dollars_max; /* the share in dollars; 0: none, or the user's own limit is lower */
     char key[STRATA_NAME_SIZE_MAX + 1];

@@ -1,13 +1,17 @@
 /* worker_loop.c - a worker's loop. It takes tasks by itself, or when its leader says so. */
+#include "actions/output/remarks.h"
 #include "actions/tasks/partial_work.h"
 #include "actions/tasks/planned_twice.h"
+#include "api/internal/front_rules.h"
 #include "api/internal/remote_ledger.h"
 #include "api/internal/unplaced_task.h"
 #include "api/internal/worker_attempts.h"
 #include "base/os/job_note.h"
 #include "base/os/process_link.h"
 #include "base/util/alloc.h"
+#include "base/util/text_scan.h"
 #include "engine/causal/stage.h"
+#include "engine/core/stored_phrases.h"
 #include "runner/host/retrying.h"
 #include "runner/scheduler/worker.h"
 #include "runner/scheduler/worker_directory.h"
@@ -127,25 +131,67 @@ static int await_rests(struct worker *w, bool *must_wait)
     return code;
 }
 
+static bool lands(strata *s, const char *task)
+{
+    strata_landing_rule rule;
+    return strata_landing_rule_get(s, task, &rule) == STRATA_OK && rule.lands;
+}
+
+/* The remark follows the task by a moment. Until then, its author is still at work. */
+static bool was_added_from_worktree(struct worker *w, const char *id)
+{
+    strata *s = w->h->s;
+    strata_task t;
+    struct st_job_note job;
+    if (strata_task_get(s, id, &t) == STRATA_OK &&
+        st_job_note_of_agent(strata_state_dir(s), t.author, &job) && job.has_tree &&
+        job.began_ms <= t.created_ms)
+        return true;
+
+    struct st_str adder = remark_read(s, id, REMARK_ADDED);
+    return st_take_text(&adder, ST_PHRASE_ADDED_BY) && lands(s, host_format(w->h, "%s", adder.p));
+}
+
+/* Why the user cannot have meant the task to edit the checkout. *why NULL: that may be meant. */
+static int find_misplacement(struct worker *w, const char **why)
+{
+    const char *id = w->attempt.task.id;
+    ST_AUTO(st_buf_release) struct st_buf channels = {.alloc = st_alloc_libc()};
+    struct st_rule_exemptions exempt;
+    int code = st_task_lacks_channel(w->h->s, id, &channels);
+    if (code == STRATA_OK)
+        code = st_rules_exempt(w->h->s, id, &exempt);
+
+    *why = NULL;
+    if (code != STRATA_OK || exempt.of_target || lands(w->h->s, id))
+        return code;
+    if (channels.n > 0)
+        *why = host_format(w->h, "It has no channel, and only these have landing rules: %s",
+                           st_buf_text(&channels));
+    else if (was_added_from_worktree(w, id))
+        *why = "An agent in a worktree added it, but it has no target branch";
+    return STRATA_OK;
+}
+
 /* Its agent would edit the user's checkout, and no check would run. Only the user knows its project. */
 static int await_channel(struct worker *w, bool *must_wait)
 {
     const strata_task_taken *task = &w->attempt.task;
-    ST_AUTO(st_buf_release) struct st_buf channels = {.alloc = st_alloc_libc()};
-    int code = st_task_lacks_channel(w->h->s, task->id, &channels);
-    if (code != STRATA_OK || channels.n == 0)
+    const char *why;
+    int code = find_misplacement(w, &why);
+    if (why == NULL)
         return code;
 
     const char *question = host_format(
         w->h,
-        "Which project is it for? It has no channel, and only these have landing rules: %s. Run "
-        "`strata update %s --channel NAME`, or `strata rules --task %s --land none` to let it "
-        "edit your checkout, and then answer.",
-        st_buf_text(&channels), task->id, task->id);
+        "Which project is it for? %s. Run `strata update %s --channel NAME`, or "
+        "`strata rules --task %s --land BRANCH`, and then answer. With `--land none`, it edits "
+        "your checkout.",
+        why, task->id, task->id);
     code = strata_task_ask(w->h->s, task->id, task->token, question);
     *must_wait = code == STRATA_OK;
     if (*must_wait)
-        work_show(w, RUN_WAITS, "has no channel, and so no landing rule; asks an operator");
+        work_show(w, RUN_WAITS, "has no landing rule; asks an operator");
     return code;
 }
 
@@ -273,6 +319,7 @@ static int follow_order(struct worker *w, const struct job_order *order)
 
     /* Whether the budget is used up matters only if there is work for it. */
     w->shares_budget = !order->is_alone;
+    w->budget.is_for_review = false;
     bool lacks_room = work_budget_check(&w->budget, NULL) == STRATA_DENIED;
     if (lacks_room && (w->shares_budget || work_budget_is_in_use(w))) {
         w->attempt.report.outcome.awaits_budget = true;
@@ -287,6 +334,7 @@ static int follow_order(struct worker *w, const struct job_order *order)
     if (w->attempt.task.token == 0 && !order->is_alone)
         return 0;
 
+    w->budget.is_for_review = w->attempt.is_review;
     int status = w->shares_budget ? 0 : work_check_budget(w);
     if (status != 0) {
         work_give_back(w, "the budget has no room for it");

@@ -29,17 +29,17 @@ rule_of() {
     person 0 rules --channel code --land main
     strata add parser --channel code
     strata add lexer --channel code
-    strata add free --parent 2
+    strata add free --parent 2 --channel free
     try 4 update 2 --group
     has "$stderr" 'bypass the rule of 2'
 
     strata update 1 --group --title 'The parser'
-    try 4 add trivial --parent 1
+    try 4 add trivial --parent 1 --channel free
     has "$stderr" 'bypass the rule of 1'
     try 4 update 3 --parent 1
 
     try 0 add inner --parent 1 --channel code --group
-    try 4 add trivial --parent 4
+    try 4 add trivial --parent 4 --channel free
     try 0 add tokens --parent 4 --channel code
     person 0 update 3 --parent 1
     try 0 update 3 --channel other

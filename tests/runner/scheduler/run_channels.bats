@@ -52,6 +52,34 @@ plans() { # plans STATUS TASKS
     git cat-file -e main:web/task-1
 }
 
+@test "a task that an agent adds from a worktree does not edit the checkout" {
+    strata add orders
+    strata add notes --channel docs
+    person 0 rules --task 1 --land main --check true
+    agent 'echo work >"task-$T"
+        [ "$T" != 1 ] || "$S" add paging --channel docs
+        [ "$T" != 2 ] || "$S" add index'
+    night 1 --jobs 1
+    same "$(sort "$EFFECTS" | xargs)" "1 2 4"
+    has "$(strata pending)" "An agent in a worktree added it"
+}
+
+@test "a task that an agent imports inherits the channel" {
+    strata add orders --channel api
+    agent 'echo work >"task-$T"
+        [ "$T" != 1 ] || echo "- [ ] paging" | "$S" import -'
+    night 0
+    channels_are api,api
+}
+
+@test "a subtask without a channel has the rules of its group's channel" {
+    strata add shop --group --channel web
+    strata add form --parent 1
+    agent 'echo work >"task-$T"'
+    night 0
+    git cat-file -e main:web/task-2
+}
+
 @test "plan takes a task's channel from the model, or else from its files" {
     printf 'Add orders.\nAdd a form.\nWrite notes.\n' >PLAN.md
     person 0 rules --channel free --land none
@@ -86,4 +114,24 @@ plans() { # plans STATUS TASKS
 
     night 0
     hasnt "$output $stderr $(cat "$TOP/prompt")" "missing from"
+}
+
+@test "nor is one on the main branch of another repository with the same ledger" {
+    git init -q --bare "$TOP/ledger.git"
+    git remote add ledger "$TOP/ledger.git"
+    strata add option --channel api
+    strata add use --channel app --after 1
+    person 0 coordinator move --to-remote ledger --yes
+    agent 'echo work >"task-$T"'
+    night 0 --task 1
+    strata sync
+
+    git init -q -b main "$TOP/app"
+    cd "$TOP/app"
+    git commit -q --allow-empty -m App
+    git remote add ledger "$TOP/ledger.git"
+    strata init
+    person 0 rules --channel app --land main --check true
+    night 0 --channel app
+    hasnt "$output $stderr" "missing from"
 }

@@ -129,12 +129,36 @@ limits_were() {
     limits_were "10 9.90"
 }
 
+@test "the steps of a client that reports no cost are booked at a high price, within its share" {
+    add_tasks 1
+    step() { # step ID MODEL
+        echo "{\"type\":\"assistant\",\"message\":{\"id\":\"$1\",\"model\":\"$2\",\"usage\":{\"input_tokens\":100000}}}"
+    }
+    { step a sonnet && step a sonnet && step b opus; } >"$TOP/steps"
+    stepping_client 1 "cat '$TOP/steps'; [ \$limit = 5 ] || sleep 60; exit 1"
+    strata budget set llm 5 USD
+    person 0 rules --timeout 2s --attempts 5
+    try 4 run claude --budget llm --retry-in 1s
+    limits_were "5 2.90 0.80"
+    has "$(strata budget)" "5 spent"
+}
+
+@test "a review gets the last of the budget, although that is below the estimate" {
+    strata add cart --review
+    stepping_client 2 '[ -z "$STRATA_REVIEW" ] || "$STRATA" accept 1'
+    strata budget set llm 3 USD
+    try 0 run claude --budget llm
+    limits_were "3 1"
+}
+
 @test "a plan is stopped at the budget too" {
     stepping_client 5
     strata budget set llm 2 USD
     echo 'Add a cart.' >PLAN.md
     try 4 plan claude PLAN.md --yes --budget llm
     has "$stderr" "its share of the budget"
+    try 2 plan claude PLAN.md --yes
+    has "$stderr" "planning ignores the budget llm"
 }
 
 @test "a run asks before it ignores a budget in USD" {
@@ -167,7 +191,7 @@ limits_were() {
 }
 
 @test "a usage limit pauses only the account that has reached it" {
-    add_tasks 3
+    add_tasks 4
     stepping_client 1 "if [ ! -e '$TOP/other' ]; then exit 75; fi"
     log_in() {
         echo "{\"oauthAccount\": {\"accountUuid\": \"$1\"}, \"numStartups\": $RANDOM}" >"$HOME/.claude.json"
@@ -187,5 +211,9 @@ limits_were() {
     log_in ben
     try 0 run claude --task 2
     log_in ann
+    mkdir -p "$HOME/.claude"
+    echo '{"env": {"ANTHROPIC_API_KEY": "other"}}' >"$HOME/.claude/settings.json"
+    try 0 run claude --task 3
+    rm "$HOME/.claude/settings.json"
     pauses "another run has paused"
 }

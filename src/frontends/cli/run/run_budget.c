@@ -156,3 +156,18 @@ int run_budget_choose(struct cli *c, struct work_settings *settings)
              found.has_own ? "" : ", and has no spending limit", advice);
     return 0;
 }
+
+void run_budget_warn_of_unused(struct cli *c, const struct budget_settings *settings)
+{
+    struct budget_search found;
+    if (settings->name != NULL || settings->is_declined ||
+        find_budgets(c, settings->client, &found) != STRATA_OK)
+        return;
+
+    const char *unused = found.has_own ? found.own : found.other;
+    if (unused != NULL)
+        cli_warn(c,
+                 "planning ignores the budget %s, and has no spending limit; to use it, pass: "
+                 "--budget %s",
+                 unused, unused);
+}
