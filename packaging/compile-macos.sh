@@ -17,7 +17,7 @@ export ZIG_GLOBAL_CACHE_DIR="$scratch" ZIG_LOCAL_CACHE_DIR="$scratch"
 cd "$root"
 for cpu in aarch64 x86_64; do
     for source in src/base/os/*.c; do
-        "$zig" cc -target $cpu-macos.12.0 -std=gnu17 -Wall -Wextra -Wunguarded-availability -Werror \
+        "$zig" cc -target $cpu-macos.12.0 -std=gnu23 -Wall -Wextra -Wunguarded-availability -Werror \
             -D_GNU_SOURCE -DST_PORTABLE -include src/base/os/gnu_strings.h \
             -Iinclude -Isrc -isystem "$xxhash" -isystem "$utf8proc" -c "$source" -o "$scratch/object.o"
     done

@@ -42,7 +42,7 @@ PARTS = {
     "on-etcd": [make("test-programs"), tests("costly", "--suite on-etcd")],
     "simulations": [make("test-programs"), tests("costly", "--suite simulations --no-suite defects")],
     "proof": [make("proof")],
-    "asan": ["CC=clang " + make("asan")],
+    "asan": ["CC=clang-22 " + make("asan")],
     "fuzz": ["scripts/with-tools.sh scripts/fuzz.sh 0"],
     "small": [make(f"{target} SMALL=1") for target in ("soak", "bench", "experiment", "coverage")],
     "judges": [make("judges")],

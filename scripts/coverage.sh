@@ -18,7 +18,7 @@ long='explore|spin|sim$|soak|^fleet|histories$|million|growth-(work|snapshots)|^
 long="$long|beside-git-(matrix|histories)-full"
 other_subject='defects|proof|valgrind|clients|judges|formatters|^page|checker-|install|structure|purity|system-calls'
 
-CC=clang CFLAGS="-fprofile-instr-generate=$dir/profiles/%m%c.profraw -fcoverage-mapping -fprofile-update=atomic
+CC=clang-22 CFLAGS="-fprofile-instr-generate=$dir/profiles/%m%c.profraw -fcoverage-mapping -fprofile-update=atomic
     -mllvm -runtime-counter-relocation -Wno-unused-command-line-argument" scripts/setup.sh "$dir" -Doptimization=0
 rm -rf "$dir/profiles"
 programs="strata strata-serve libstrata.so"
@@ -39,11 +39,11 @@ fi
 status=0
 meson test -C "$dir" --timeout-multiplier 6 "$@" || status=$?
 
-llvm-profdata merge -o "$dir/counts" "$dir"/profiles/*.profraw
+llvm-profdata-22 merge -o "$dir/counts" "$dir"/profiles/*.profraw
 cov() {
     # shellcheck disable=SC2086 # a list of words
     (cd "$dir" && printf '%s\n' $programs | sed '1!s/^/-object=/' |
-        xargs llvm-cov "$@" -instr-profile counts -ignore-filename-regex "^/usr/")
+        xargs llvm-cov-22 "$@" -instr-profile counts -ignore-filename-regex "^/usr/")
 }
 cov show -use-color=0 >"$dir/lines.txt"
 cov export -format=lcov | awk -F '[:,]' -v list="$dir/functions.txt" '

@@ -2,7 +2,7 @@
 # deps.sh - installs the Debian packages that are missing, and says so; does nothing when all are
 # there.
 #
-#   scripts/deps.sh build    what the program and the demo need
+#   scripts/deps.sh build    what the program and the demo need; clang: a compiler in place of an old GCC
 #   scripts/deps.sh check    the quick tests too; check-long: all tests
 #   scripts/deps.sh proof    Coq and OCaml; coverage: llvm; experiment: gnuplot; bench: Taskwarrior, Valgrind and npm
 #   scripts/deps.sh docs     MkDocs
@@ -16,21 +16,22 @@ build="gcc libc6-dev meson ninja-build pkg-config libsqlite3-dev libjansson-dev 
        python3-xstatic-dagre node-diff curl"
 check="acl libcmocka-dev bats jq python3 git procps openssl strace libfuse3-dev"
 [ "$(id -u)" -eq 0 ] || check="$check fuse3" # only root can mount without fusermount3
-check_long="mandoc valgrind clang libclang-rt-dev lld spin bubblewrap socat ripgrep zsh fish mount
+check_long="mandoc valgrind clang-22 libclang-rt-22-dev lld spin bubblewrap socat ripgrep zsh fish mount
        rsync xfsprogs btrfs-progs bindfs exfat-fuse exfatprogs chromium nodejs npm xxd
        iproute2 nftables gh mkdocs python3-yaml openssh-client libnss-wrapper
        git-lfs git-crypt pre-commit cmake golang-go python3-venv python3-pip python3-pytest python3-setuptools python3-wheel"
-style="clang-format clang-tidy shellcheck mypy pyflakes3 jq nodejs npm"
+style="clang-format clang-tidy-22 shellcheck mypy pyflakes3 jq nodejs npm"
 dist="make git tcl jq nodejs npm dpkg-dev xz-utils"
 check_dist="bats curl debootstrap lintian busybox-static qemu-user ruby"
 guest="python3 mmdebstrap e2fsprogs qemu-system-x86"
 
 case ${1:-build} in
 build) wanted=$build ;;
+clang) wanted=clang-22 ;;
 check) wanted="$build $check" ;;
 check-long) wanted="$build $check $check_long" ;;
 proof) wanted="$build libcmocka-dev coq ocaml-nox" ;;
-coverage) wanted="$build $check $check_long llvm" ;;
+coverage) wanted="$build $check $check_long llvm-22" ;;
 experiment) wanted="$build python3 git gnuplot-nox nodejs npm" ;;
 bench) wanted="$build libcmocka-dev bats python3 git taskwarrior unison strace nodejs npm valgrind bubblewrap openssl iproute2 nftables openssh-client libnss-wrapper" ;;
 docs) wanted=mkdocs ;;
@@ -39,7 +40,7 @@ dist) wanted="$build $dist" ;;
 check-dist) wanted=$check_dist ;;
 guest) wanted="$build $dist $guest" ;;
 *)
-    echo "usage: scripts/deps.sh build|check|check-long|proof|coverage|experiment|bench|docs|style|dist|check-dist|guest" >&2
+    echo "usage: scripts/deps.sh build|clang|check|check-long|proof|coverage|experiment|bench|docs|style|dist|check-dist|guest" >&2
     exit 2
     ;;
 esac

@@ -14,7 +14,7 @@ dir=build-fuzz
 limit=-max_total_time=$seconds
 [ "$seconds" -gt 0 ] || limit="-runs=1000 -seed=1"
 
-CC=${CLANG:-clang} CFLAGS="-fsanitize=fuzzer-no-link -fsanitize=address,undefined -fno-sanitize-recover=undefined" \
+CC=${CLANG:-clang-22} CFLAGS="-fsanitize=fuzzer-no-link -fsanitize=address,undefined -fno-sanitize-recover=undefined" \
     scripts/setup.sh "$dir" -Doptimization=1 -Ddebug=true -Db_lundef=false >/dev/null
 
 failed=0

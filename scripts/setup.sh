@@ -29,6 +29,18 @@ if [ ! -f "$dir/build.ninja" ] && [ -n "$(missing)" ]; then
     fi
 fi
 
+cc_is_old_gcc() {
+    printf '#if defined __clang__ || __GNUC__ >= 16\n#error\n#endif\n' | cc -E - >/dev/null 2>&1
+}
+
+# Debian 12 has GCC 12, which lacks C23, but also a current clang.
+if [ ! -f "$dir/build.ninja" ] && [ -z "${CC:-}" ] && cc_is_old_gcc; then
+    scripts/deps.sh clang
+    if command -v clang-22 >/dev/null; then
+        export CC=clang-22
+    fi
+fi
+
 # Ubuntu 22.04 has Meson 0.61.
 meson_version=$(meson --version)
 if [ "${meson_version%%.*}" = 0 ]; then

@@ -30,7 +30,7 @@ status=0 scope=
 tidy() { # LIST FILES_PER_PROCESS [OPTION]
     list=$1 batch=$2
     shift 2
-    xargs -r -P "$(nproc)" -n "$batch" clang-tidy --quiet -p "$dir" "$@" <"$list" >>"$dir/findings" 2>>"$dir/log" || status=$?
+    xargs -r -P "$(nproc)" -n "$batch" clang-tidy-22 --quiet -p "$dir" "$@" <"$list" >>"$dir/findings" 2>>"$dir/log" || status=$?
 }
 
 rm -f "$dir/findings" "$dir/log"

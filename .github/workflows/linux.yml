@@ -18,8 +18,14 @@ jobs:
           fetch-depth: 0 # the tests of an upgrade build 0.11.0
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - name: Install GCC 16, with Debian's headers and libraries
+        run: |
+          micromamba create -y -p /opt/gcc --override-channels -c conda-forge gcc_impl_linux-64=16
+          printf '#!/bin/sh\nexec /opt/gcc/bin/x86_64-conda-linux-gnu-gcc --sysroot=/ "$@"\n' >/usr/local/bin/gcc
+          chmod +x /usr/local/bin/gcc
+          ln -s gcc /usr/local/bin/cc
       - run: git config --system --add safe.directory '*' && .ci/run
