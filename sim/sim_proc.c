@@ -138,7 +138,8 @@ static void process_main(unsigned low, unsigned high)
     sim_exit_current(s);
 }
 
-int sim_spawn(struct sim *s, const char *name, void (*main)(struct sim *s, void *arg), void *arg)
+/* In a function that calls getcontext(), gcc warns that such variables may be clobbered. */
+[[gnu::noinline]] static int free_process(struct sim *s)
 {
     int n = 1;
     while (n <= SIM_PROCESSES_MAX && s->processes[n].state != SIM_FREE)
@@ -148,6 +149,12 @@ int sim_spawn(struct sim *s, const char *name, void (*main)(struct sim *s, void 
             n = i;
     if (n > SIM_PROCESSES_MAX)
         sim_die(s, "too many processes");
+    return n;
+}
+
+int sim_spawn(struct sim *s, const char *name, void (*main)(struct sim *s, void *arg), void *arg)
+{
+    int n = free_process(s);
     struct sim_process *p = &s->processes[n];
     memset(p->fds, 0, sizeof p->fds);
     p->state = SIM_READY;

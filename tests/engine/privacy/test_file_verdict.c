@@ -80,7 +80,8 @@ static int count_wrong(const char *paths, enum st_taken_by taken_by, const char 
         const char *reason = verdict_on(path, taken_by).reason;
         if (st_str_equal(st_str_of(reason), st_str_of(expected)))
             continue;
-        print_error("%s: \"%s\", not \"%s\"\n", path, reason != NULL ? reason : "", expected);
+        print_error("%s: \"%s\", not \"%s\"\n", path, reason != NULL ? reason : "",
+                    expected != NULL ? expected : "");
         wrong++;
     }
     return wrong;

@@ -18,7 +18,7 @@ enum st_code st_snapshot_reader_open(struct st_snapshot_reader *r, const struct 
                                      const char *path, struct st_fault *fault)
 {
     *r = (struct st_snapshot_reader){.env = log->env, .buf.alloc = log->alloc, .fault = fault};
-    strncpy(r->path.text, path, ST_PATH_SIZE);
+    memcpy(r->path.text, path, strnlen(path, ST_PATH_SIZE));
     st_snapshot_parser_init(&r->parser, log->alloc);
     r->fd = r->env->open(r->env->ctx, path, ST_OPEN_READ);
     if (r->fd == -ENOENT)
