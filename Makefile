@@ -114,7 +114,7 @@ format:
 	git ls-files '*.c' '*.h' | xargs clang-format -i
 
 lint:
-	./scripts/deps.sh style
+	./scripts/deps.sh lint
 	./scripts/lint.sh
 
 # Writes the reference of commands, and the output that the README, the tour and the guides show. Read the difference.

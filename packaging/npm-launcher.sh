@@ -12,5 +12,6 @@ for program in "${self%/*}"/../node_modules/strata-coord-*/bin/strata "${self%/*
     [ ! -x "$program" ] || exec "$program" "$@"
 done
 echo "strata: npm installed no program for $(uname -sm)
-hint: install again without --omit=optional; there are programs for Linux and macOS, on x86-64 and arm64" >&2
+hint: install again with Node.js 26 or later, and without --omit=optional
+hint: there are programs for Linux and macOS, on x86-64 and arm64" >&2
 exit 1

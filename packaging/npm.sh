@@ -16,6 +16,7 @@ main=strata-coord
 package() { # DIR NAME MORE_FIELDS
     (cd "$1" && printf '%s\n' share/man/man1/*) | jq -Rn --arg name "$2" --arg version "$version" '{
         $name, $version, license: "Apache-2.0", bin: {strata: "bin/strata"}, man: [inputs], preferUnplugged: true,
+        engines: {node: ">=26"},
         description: "Coordination for agents that share a workspace: facts, tasks, messages, files and locks"
     } + '"{$3}" >"$1/package.json"
     cp "$root/README.md" "$1"

@@ -1,12 +1,12 @@
 #!/bin/sh
 # deps.sh - installs the Debian packages that are missing, and says so; does nothing when all are
-# there.
+# there. Debian's Node.js is too old, so this installs none, and fails if the purpose needs a newer one.
 #
 #   scripts/deps.sh build    what the program and the demo need; clang: a compiler in place of an old GCC
 #   scripts/deps.sh check    the quick tests too; check-long: all tests
-#   scripts/deps.sh proof    Coq and OCaml; coverage: llvm; experiment: gnuplot; bench: Taskwarrior, Valgrind and npm
+#   scripts/deps.sh proof    Coq and OCaml; coverage: llvm; experiment: gnuplot; bench: Taskwarrior and Valgrind
 #   scripts/deps.sh docs     MkDocs
-#   scripts/deps.sh style    clang-format, clang-tidy, shellcheck, mypy, pyflakes
+#   scripts/deps.sh style    clang-format, clang-tidy, shellcheck, mypy, pyflakes; lint: Node.js too
 #   scripts/deps.sh dist     what `make dist` needs, except micromamba; check-dist: its tests too
 #   scripts/deps.sh guest    what tests/guest/ needs to build the Debian package, and to boot it in QEMU
 set -eu
@@ -17,11 +17,11 @@ build="gcc libc6-dev meson ninja-build pkg-config libsqlite3-dev libjansson-dev 
 check="acl libcmocka-dev bats jq python3 git procps openssl strace libfuse3-dev"
 [ "$(id -u)" -eq 0 ] || check="$check fuse3" # only root can mount without fusermount3
 check_long="mandoc valgrind clang-22 libclang-rt-22-dev lld spin bubblewrap socat ripgrep zsh fish mount
-       rsync xfsprogs btrfs-progs bindfs exfat-fuse exfatprogs chromium nodejs npm xxd
+       rsync xfsprogs btrfs-progs bindfs exfat-fuse exfatprogs chromium xxd
        iproute2 nftables gh mkdocs python3-yaml openssh-client libnss-wrapper
        git-lfs git-crypt pre-commit cmake golang-go python3-venv python3-pip python3-pytest python3-setuptools python3-wheel"
-style="clang-format clang-tidy-22 shellcheck mypy pyflakes3 jq nodejs npm"
-dist="make git tcl jq nodejs npm dpkg-dev xz-utils"
+style="clang-format clang-tidy-22 shellcheck mypy pyflakes3 jq"
+dist="make git tcl jq dpkg-dev xz-utils"
 check_dist="bats curl debootstrap lintian busybox-static qemu-user ruby"
 guest="python3 mmdebstrap e2fsprogs qemu-system-x86"
 
@@ -32,17 +32,33 @@ check) wanted="$build $check" ;;
 check-long) wanted="$build $check $check_long" ;;
 proof) wanted="$build libcmocka-dev coq ocaml-nox" ;;
 coverage) wanted="$build $check $check_long llvm-22" ;;
-experiment) wanted="$build python3 git gnuplot-nox nodejs npm" ;;
-bench) wanted="$build libcmocka-dev bats python3 git taskwarrior unison strace nodejs npm valgrind bubblewrap openssl iproute2 nftables openssh-client libnss-wrapper" ;;
+experiment) wanted="$build python3 git gnuplot-nox" ;;
+bench) wanted="$build libcmocka-dev bats python3 git taskwarrior unison strace valgrind bubblewrap openssl iproute2 nftables openssh-client libnss-wrapper" ;;
 docs) wanted=mkdocs ;;
-style) wanted=$style ;;
+style | lint) wanted=$style ;;
 dist) wanted="$build $dist" ;;
 check-dist) wanted=$check_dist ;;
 guest) wanted="$build $dist $guest" ;;
 *)
-    echo "usage: scripts/deps.sh build|clang|check|check-long|proof|coverage|experiment|bench|docs|style|dist|check-dist|guest" >&2
+    echo "usage: scripts/deps.sh build|clang|check|check-long|proof|coverage|experiment|bench|docs|style|lint|dist|check-dist|guest" >&2
     exit 2
     ;;
+esac
+
+require_node() {
+    major_min=26
+    found=$(node --version 2>/dev/null) || found=
+    major=${found%%.*}
+    major=${major#v}
+    [ "${major:-0}" -ge $major_min ] && command -v npm >/dev/null && return
+
+    echo "deps.sh: this needs Node.js $major_min or later with npm, and the PATH has ${found:-no Node.js}." \
+        "Install it from nodejs.org or conda-forge." >&2
+    exit 1
+}
+
+case ${1:-build} in
+check-long | coverage | experiment | bench | lint | dist | check-dist | guest) require_node ;;
 esac
 
 if ! command -v dpkg-query >/dev/null || ! command -v apt-get >/dev/null; then
@@ -58,8 +74,7 @@ installed() {
     [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" = installed ] && return 0
     # Other packages provide these too.
     case $1 in
-    pkg-config | npm) command -v "$1" ;;
-    nodejs) command -v node ;;
+    pkg-config) command -v "$1" ;;
     libcurl4-openssl-dev) command -v curl-config ;;
     *) false ;;
     esac >/dev/null

@@ -31,7 +31,7 @@ export class NothingHappened extends Error {
   key = ''; // of the innermost once(); it proves nothing about an enclosing one
 }
 
-/** @type {(error: unknown, code: string) => error is StrataError} */
+/** @param {unknown} error @param {string} code @returns {error is StrataError} */
 const hasCode = (error, code) => error instanceof StrataError && error.code === code;
 /** @type {(name: string, value?: string | number | null) => string[]} */
 const option = (name, value) => (value === undefined || value === null ? [] : [`${name}=${value}`]);

@@ -63,6 +63,27 @@ configure() {
     [[ $output == *"this is 0.61.2"*"pipx install meson"* ]]
 }
 
+@test "the long tests need Node.js 26, and never get Debian's" {
+    local deps=$BATS_TEST_DIRNAME/../../scripts/deps.sh
+    debian 0
+    program apt-get 'exit 0'
+    program npm 'exit 0'
+
+    run env -i PATH="$bin" "$deps" check-long
+    [ "$status" -eq 1 ]
+    [[ $output == *"needs Node.js 26"*"has no Node.js"* ]]
+
+    program node 'echo v24.16.0'
+    run env -i PATH="$bin" "$deps" check-long
+    [ "$status" -eq 1 ]
+    [[ $output == *"needs Node.js 26"*"has v24.16.0"* ]]
+
+    program node 'echo v26.0.0'
+    run env -i PATH="$bin" "$deps" check-long
+    [ "$status" -eq 0 ]
+    [[ $output == *"installing gcc"* && $output != *nodejs* ]]
+}
+
 @test "each command of the guide for installing from source reaches Meson's install" {
     local root=$BATS_TEST_DIRNAME/../.. commands command
     for name in cc ninja pkg-config; do

@@ -1,19 +1,13 @@
 #!/bin/sh
 # install.sh DIR - installs both modules there as a user does, and compiles the test programs against them.
-# DIR/dist gets the packages of a release, DIR/checkout the sources, and DIR/bin Node.js 20. Exits with 77 without npm's registry.
+# DIR/dist gets the packages of a release, and DIR/checkout the sources. Exits with 77 without npm's registry.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 root=$here/../..
 cd "${1:?directory}"
-mkdir bin dist checkout
+mkdir dist checkout
 
-case $(node --version) in
-v20.*) node=$(command -v node) ;;
-*) node=$("$root/packaging/fetch.sh" node20)/bin/node || exit 77 ;;
-esac
-ln -s "$node" bin/node
-
-export npm_config_audit=false npm_config_fund=false npm_config_loglevel=error
+export npm_config_audit=false npm_config_fund=false npm_config_loglevel=error npm_config_engine_strict=true
 cp "$here/package.json" "$here/package-lock.json" .
 npm ci --ignore-scripts --prefer-offline || exit 77
 
@@ -28,4 +22,4 @@ install_into dist "$PWD"/packages/*.whl "$PWD"/packages/*.tgz
 install_into checkout "$root/modules/python" "$root/modules/typescript"
 
 cp "$here/uses_module.py" "$here/uses_module.mts" "$here/langgraph_tool.mts" dist
-node node_modules/typescript/bin/tsc --strict --skipLibCheck --module nodenext --target es2022 dist/*.mts
+node_modules/.bin/tsc --strict --skipLibCheck --module nodenext --target es2026 --types node dist/*.mts

@@ -42,7 +42,7 @@ class World(RemoteWorld):
         super().setUp()
         (self.home / "strata").symlink_to(HERE / "killing_strata.sh")
         self.program_dir = self.box
-        self.program_env = self.env | {"PATH": f"{self.home}:{INSTALLED}/bin:{self.env['PATH']}"}
+        self.program_env = self.env | {"PATH": f"{self.home}:{self.env['PATH']}"}
 
     def use_server(self) -> None:
         agents = self.data("serve", "--listen", "127.0.0.1:0", "--self-signed")["agents"]
@@ -154,7 +154,6 @@ class TypeScript(Python):
     program = ["node", f"{INSTALLED}/dist/uses_module.mjs"]
 
     def test_a_tool_of_langgraph(self) -> None:
-        self.assertRegex(self.run_program("node", "--version").stdout, rb"^v20\.")
         graph = ["node", f"{INSTALLED}/dist/langgraph_tool.mjs"]
         first, second = json.loads(self.run_program(*graph, "7").stdout)
         self.assertIn("receipt", first)
@@ -188,7 +187,7 @@ class Guide(World):
         self.assertEqual(self.run_program(sys.executable, program).stdout, b"booking 7\nbooking 8\n")
 
     def test_typescript(self) -> None:
-        self.assert_sends_once("node", self.save_example("ts", "invoice.mjs"))
+        self.assert_sends_once("node", self.save_example("ts", "invoice.mts"))
 
     def test_c(self) -> None:
         build = 'cc -Wall -Wextra -Werror ${SANITIZE:+-fsanitize=$SANITIZE} "$0" $(pkg-config --cflags --libs strata)'

@@ -96,8 +96,8 @@ start_registry() {
 }
 
 npm_global() {
-    PATH=$node/bin:$PATH npm --global --prefix "$prefix" --registry "$address" --cache "$BATS_TEST_TMPDIR/cache" \
-        --userconfig /dev/null --no-audit --no-fund --no-update-notifier "$@"
+    npm --global --prefix "$prefix" --registry "$address" --cache "$BATS_TEST_TMPDIR/cache" \
+        --userconfig /dev/null --no-audit --no-fund --no-update-notifier --engine-strict "$@"
 }
 
 # It counts processor time, which a busy machine does not stretch.
@@ -116,20 +116,10 @@ npm_gives() { # START_OF_THE_PROGRAM NAME ARGUMENT...
     [ ! -L "$STRATA" ]
 }
 
-with_node() {
-    node=$("$packaging/fetch.sh" "node$1")
-    has "$("$node/bin/node" --version)" "v$1."
+@test "npm: from a file, and from a registry with and without scripts" {
     start_registry
     npm_gives ELF strata-coord-linux-x64 --ignore-scripts "$DIST/strata-coord-linux-x64-$version.tgz"
     same "$(cat ../requests)" ""
     npm_gives ELF strata-coord --ignore-scripts=false strata-coord
     npm_gives '#!' strata-coord --ignore-scripts strata-coord
-}
-
-@test "npm on Node 18: from a file, and from a registry with and without scripts" {
-    with_node 18
-}
-
-@test "npm on Node 24: from a file, and from a registry with and without scripts" {
-    with_node 24
 }

@@ -18,12 +18,11 @@ case $dir in
 esac
 cd "$(dirname "$0")"
 ./judges.sh "$dir"
-node=$(ls "$dir"/node_modules/node-linux-*/bin/node)
-"$node" judge.mjs "$dir" "$STRATA"
+node judge.mjs "$dir" "$STRATA"
 for revision in 2025-11-25 2026-07-28; do
-    "$node" conformance.mjs "$dir" "$FIXTURE" "$revision"
+    node conformance.mjs "$dir" "$FIXTURE" "$revision"
 done
-"$node" memory.mjs "$dir" "$STRATA"
+node memory.mjs "$dir" "$STRATA"
 if [ -n "${HAS_AGENTS:-}" ]; then
-    "$node" over_http.mjs "$dir" "$STRATA"
+    node over_http.mjs "$dir" "$STRATA"
 fi

@@ -8,14 +8,7 @@ set -eu
 
 dir=${1:?directory}
 shift
-case $(uname -m) in
-x86_64) arch=x64 ;;
-aarch64) arch=arm64 ;;
-*) arch=none ;;
-esac
-# The judges want a newer Node than Debian has.
-judges="node-linux-$arch@24.21.0
-@modelcontextprotocol/inspector@2.12.0
+judges="@modelcontextprotocol/inspector@2.12.0
 @modelcontextprotocol/sdk@1.32.2
 @modelcontextprotocol/client@2.4.0
 @modelcontextprotocol/conformance@0.2.0-alpha.12

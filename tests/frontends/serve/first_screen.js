@@ -140,8 +140,8 @@ export function holds() {
     await sees('article', 'Drop the table');
 
     // Only the step's own read gets through, so the dashboard stays behind.
-    let catchUp = () => {};
-    const mayCatchUp = new Promise(resolve => (catchUp = () => resolve(undefined)));
+    /** @type {PromiseWithResolvers<void>} */
+    const { promise: mayCatchUp, resolve: catchUp } = Promise.withResolvers();
     await page.route('**/api/read', async route => {
       if (route.request().postData()?.includes('["status"')) await mayCatchUp;
       await route.continue();

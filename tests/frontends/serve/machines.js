@@ -3,11 +3,10 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { scene, sees, view } from './scene.js';
 import { takeAway } from './world.js';
 
-const TOOL = fileURLToPath(new URL('../../../scripts/debian-tool.sh', import.meta.url));
+const TOOL = `${import.meta.dirname}/../../../scripts/debian-tool.sh`;
 
 export function cluster() {
   scene('a cluster: its machines, its ledger, and what to do without a majority [preload]', async w => {

@@ -3,13 +3,12 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { browser, faults, newPage, visit } from './browser.js';
 import { afterMixedRun } from './run_story.js';
 import { on, shareWith } from './shared_notes.js';
 import { STRATA, World } from './world.js';
 
-const DEMO_NIGHT = fileURLToPath(new URL('../../../scripts/demo-night.sh', import.meta.url));
+const DEMO_NIGHT = join(import.meta.dirname, '../../../scripts/demo-night.sh');
 const [directory, ...chosen] = process.argv.slice(2);
 const page = await newPage();
 

@@ -8,7 +8,6 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 
 export const STRATA = resolve(process.env.STRATA ?? 'build/strata');
 export const PATIENCE_MS = Number(process.env.PATIENCE_MS ?? 30000);
@@ -16,7 +15,7 @@ export const PATIENCE_MS = Number(process.env.PATIENCE_MS ?? 30000);
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'page-')));
 const preloads = ['clock.c', '../../soak/preload.c'].map((source, index) => {
   const library = join(root, `${index}.so`);
-  execFileSync('cc', ['-shared', '-fPIC', '-o', library, fileURLToPath(new URL(source, import.meta.url))]);
+  execFileSync('cc', ['-shared', '-fPIC', '-o', library, join(import.meta.dirname, source)]);
   return library;
 });
 /** @type {import('node:child_process').ChildProcess[]} */

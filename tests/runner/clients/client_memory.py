@@ -226,7 +226,7 @@ class Memory(unittest.TestCase):
         self.exchange()
         self.assertEqual(self.pi.gets(), [token, "more"])
 
-    @unittest.skipUnless(shutil.which("node", path="/usr/bin:/bin"), "needs node")
+    @unittest.skipUnless(shutil.which("node"), "needs node")
     def test_the_plugin_keeps_memory_from_groups_jobs_and_sub_agents(self) -> None:
         self.two_machines()
         self.pi.learns("private")

@@ -32,8 +32,8 @@ offer() { # PROGRAM...: those of the last installation
 }
 
 isolated true || exit 77
-install claude "node-$system@24.21.0" @anthropic-ai/claude-code@2.1.353
-offer .bin/node "@anthropic-ai/claude-code-$system/claude"
+install claude @anthropic-ai/claude-code@2.1.353
+offer "@anthropic-ai/claude-code-$system/claude"
 
 if [ "${1:-}" = small ]; then
     set -- -k real_clients.Clients.test_claude_ends_after_one_prompt
@@ -51,7 +51,7 @@ fi
 
 # Single tests of the clients leave out the manual's recipe for sandbox-runtime. That closes the network itself.
 if [ $# = 0 ]; then
-    env PATH="$dir/claude/node_modules/.bin:$PATH" SRT="$srt" STRATA="$strata" \
+    env SRT="$srt" STRATA="$strata" \
         bats "$here/../worktrees/confined_recipes.bats" -f sandbox-runtime
 fi
 

@@ -99,7 +99,7 @@ class MissingProgram(World):
         self.sh("strata hook pre-think --client copilot")
         self.sh("strata hook pre-tool --of-tomorrow")
 
-    @unittest.skipUnless(shutil.which("node", path="/usr/bin:/bin"), "needs Node.js")
+    @unittest.skipUnless(shutil.which("node"), "needs Node.js")
     def test_the_plugin_lets_tools_run(self) -> None:
         self.install("openclaw", "")
         self.sh("strata init --agents --yes && cp ~/.config/opencode/plugin/strata.js plugin.mjs")

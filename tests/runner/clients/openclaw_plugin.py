@@ -58,7 +58,7 @@ class Gateway:
         return "sent"
 
 
-@unittest.skipUnless(shutil.which("node", path="/usr/bin:/bin"), "needs Node.js")
+@unittest.skipUnless(shutil.which("node"), "needs Node.js")
 class Plugin(World):
     def setUp(self) -> None:
         super().setUp()

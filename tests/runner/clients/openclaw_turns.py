@@ -101,7 +101,7 @@ class Machine(World):
         return self.emit("seen")["log"][-1]
 
 
-@unittest.skipUnless(shutil.which("node", path="/usr/bin:/bin"), "needs Node.js")
+@unittest.skipUnless(shutil.which("node"), "needs Node.js")
 class Gateways(World):
     def setUp(self):
         super().setUp()

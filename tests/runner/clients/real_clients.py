@@ -56,8 +56,7 @@ class Clients(World):
         (self.home / path).write_text(json.dumps(value))
 
     def wire(self, client: str, live: bool = True) -> None:
-        for program in client, "node":
-            (self.bin / program).symlink_to(Path(os.environ["CLIENTS"], program))
+        (self.bin / client).symlink_to(Path(os.environ["CLIENTS"], client))
         (self.home / ".profile").write_text(f"PATH={self.env['PATH']}\n")
         report = self.data("init --agents --yes --wake")["agents"]
         self.assertEqual(report["left"] + report["settings"]["left"], [])

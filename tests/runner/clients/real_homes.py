@@ -25,7 +25,7 @@ class Home(World):
         test.addCleanup(self.doCleanups)
         self.setUp()
         self.name, self.tree = name, self.home
-        for program in "claude", "codex", "node":
+        for program in "claude", "codex":
             (self.bin / program).symlink_to(Path(os.environ["CLIENTS"], program))
         (self.bin / "systemctl").symlink_to("/bin/false")  # the test syncs by itself
         self.put(".gitconfig", "[user]\nname = ann\nemail = ann@example.invalid\n")

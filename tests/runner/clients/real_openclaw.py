@@ -97,8 +97,7 @@ class Machine(World):
         self.model = Model(unscripted=RESUMED)
         self.gateway: Process
 
-        for program in "openclaw", "node":
-            (self.bin / program).symlink_to(Path(os.environ["CLIENTS"], program))
+        (self.bin / "openclaw").symlink_to(Path(os.environ["CLIENTS"], "openclaw"))
         (self.bin / "systemctl").symlink_to(Path(__file__).resolve().parents[2] / "support/systemctl.py")
         (self.bin / "loginctl").symlink_to("/bin/true")
         self.addCleanup(self.sh, "systemctl --user stop")

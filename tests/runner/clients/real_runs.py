@@ -41,8 +41,7 @@ class WithClients(World):
     # --- the clients, set up only to reach the mock ---
 
     def install(self, client: str, env: dict[str, str], files: dict[str, str]) -> None:
-        for program in client, "node":
-            (self.bin / program).symlink_to(Path(os.environ["CLIENTS"], program))
+        (self.bin / client).symlink_to(Path(os.environ["CLIENTS"], client))
         self.env |= env
         for path, text in files.items():
             (self.home / path).parent.mkdir(parents=True, exist_ok=True)

@@ -17,8 +17,7 @@ class Saves(World):
     patience = 120
 
     def begin(self, client: str, has_hooks: bool) -> None:
-        for program in client, "node":
-            (self.bin / program).symlink_to(Path(os.environ["CLIENTS"], program))
+        (self.bin / client).symlink_to(Path(os.environ["CLIENTS"], client))
         (self.home / ".profile").write_text(f"PATH={self.env['PATH']}\n")
         self.note = self.tree / "TODO.md"
         self.note.write_text(READ)

@@ -23,7 +23,7 @@ class Project(World):
         """Each client gets a model of its own."""
         self.sessions = {client: Session(self) for client in CLIENTS}
         url = {client: session.model.url for client, session in self.sessions.items()}
-        for program in *clients, "node":
+        for program in clients:
             (self.bin / program).symlink_to(Path(os.environ["CLIENTS"], program))
         (self.home / ".profile").write_text(f"PATH={self.env['PATH']}\n")
         self.env |= {"OPENCODE_DISABLE_MODELS_FETCH": "1", "npm_config_offline": "true"}

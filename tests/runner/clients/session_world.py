@@ -2,6 +2,7 @@
 import json
 import os
 import re
+import shutil
 import signal
 import subprocess
 import tempfile
@@ -30,6 +31,8 @@ class World(unittest.TestCase):
             folder.mkdir()
         (self.bin / "strata").symlink_to(Path(os.environ["STRATA"]).resolve())
         (self.bin / "systemd-inhibit").symlink_to("/bin/true")
+        if node := shutil.which("node"):  # /usr/bin may have an older one
+            (self.bin / "node").symlink_to(node)
         self.env = {"HOME": str(self.home), "PATH": f"{self.bin}:/usr/bin:/bin", "SHELL": "/bin/bash"}
         self.env |= {name: value for name, value in os.environ.items() if name.endswith("SAN_OPTIONS")}
         self.sh("git init -q . && strata init --new --name desk")

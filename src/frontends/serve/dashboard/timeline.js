@@ -70,7 +70,7 @@ function line(entry) {
   );
 }
 
-/** @param {string[]} words @param {keyof lengths} place @param {string} slot */
+/** @param {string[]} words @param {keyof typeof lengths} place @param {string} slot */
 function entries(words, place, slot, minutes = Infinity) {
   const { data, error } = read('log --all', [...words, `--limit=${lengths[place]}`], slot);
   // A repeated read only adds entries, so the old ones leave here.
