@@ -1,6 +1,8 @@
 /* git_harm.c - see git_harm.h. */
 #include "api/commits/git_harm.h"
 
+#include "api/commits/change_record.h"
+#include "base/git/git_lfs.h"
 #include "base/os/file_replace.h"
 #include "base/util/text_scan.h"
 #include "engine/privacy/secret_formats.h"
@@ -17,6 +19,22 @@ struct harm_search {
     bool has_failed;
 };
 
+/* A push uploads the file that a pointer of Git LFS stands for, if this repository has it. A sandboxed agent
+ * can write to that store, so we read only a regular file. */
+static void add_large_file(struct harm_search *h, const char *oid, struct st_buf *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf common = st_buf_new();
+    if (!st_git_read(h->git, &common, "rev-parse", "--path-format=absolute", "--git-common-dir")) {
+        h->has_failed = true;
+        return;
+    }
+
+    struct st_fault unread;
+    common.p[strcspn(common.p, "\n")] = '\0';
+    struct st_pathname file = st_path_in(common.p, "lfs/objects/%.2s/%.2s/%s", oid, oid + 2, oid);
+    (void)st_file_get(file.text, ST_FILE_SIZE_MAX, out, NULL, &unread);
+}
+
 /* Submodules, deleted files and huge ones have no text to read. */
 static void add_text(struct harm_search *h, struct st_str id, struct st_buf *out)
 {
@@ -25,6 +43,13 @@ static void add_text(struct harm_search *h, struct st_str id, struct st_buf *out
     (void)snprintf(name, sizeof name, "%.*s", (int)id.n, id.p);
     enum st_code code = st_git_object_read(h->git, name, ST_FILE_SIZE_MAX, &text);
     st_buf_add_str(out, text);
+
+    char oid[ST_OBJECT_ID_SIZE];
+    if (st_git_is_lfs_pointer(text)) {
+        (void)st_take_until(&text, '\n');
+        if (st_take_text(&text, "oid sha256:") && st_take_id(&text, '\n', oid))
+            add_large_file(h, oid, out);
+    }
     h->has_failed |= out->failed || (code != ST_OK && code != ST_NOT_FOUND && code != ST_LIMIT);
 }
 

@@ -45,7 +45,12 @@ static enum st_code refuse_changes(const struct nested_search *n, const char *di
 
 static enum st_code refuse_commits(const struct nested_search *n, const char *dir)
 {
-    if (!st_file_has_changed_since(st_git_own_file(dir, "logs/HEAD").text, n->ready_ns))
+    /* On a detached HEAD, a stash leaves no trace in the log of HEAD. */
+    struct st_pathname stashes = st_git_own_file(dir, "logs/refs/stash");
+    bool has_stashed =
+        st_exists(stashes.text) && st_file_has_changed_since(stashes.text, n->ready_ns);
+    if (!has_stashed &&
+        !st_file_has_changed_since(st_git_own_file(dir, "logs/HEAD").text, n->ready_ns))
         return ST_OK;
 
     /* The branches and the stash of a linked worktree outlive it. A shallow clone may have no remote branch,
@@ -86,6 +91,16 @@ static enum st_code list_entries(struct st_git *g, const char *dir, struct st_bu
     return st_git_must(g, &(struct st_git_call){args, .dir = dir, .out = out});
 }
 
+/* Tests make repositories in tmp/. But a clone from a server may have work for that server. */
+static bool is_throwaway(const struct nested_search *n, const char *dir)
+{
+    struct st_git_call servers = {
+        ST_GIT_ARGS("config", "--local", "--get-regexp", "^remote\\..*\\.url$", ":"), .dir = dir};
+    struct st_pathname own = st_path_in(dir, ".git");
+    return st_path_is_temporary(own.text + n->top_size) && st_is_directory(own.text) &&
+           st_git_run(n->git, &servers) == ST_OK && servers.status == 1;
+}
+
 /* NOLINTNEXTLINE(misc-no-recursion): the size of a path bounds the depth. */
 static enum st_code refuse_below(const struct nested_search *n, const char *parent)
 {
@@ -107,6 +122,9 @@ static enum st_code refuse_below(const struct nested_search *n, const char *pare
                 code = refuse(n, dir.text, "files, but is not checked out");
             continue;
         }
+
+        if (!is_submodule && is_throwaway(n, dir.text))
+            continue;
 
         code = refuse_changes(n, dir.text, is_submodule);
         if (code == ST_OK)

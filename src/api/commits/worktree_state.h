@@ -45,6 +45,8 @@ enum st_tree_part {
 #define ST_TREE_INHERITED "/"
 /* Begins an entry for a file that the check creates. It is work only if the agent stages it. */
 #define ST_TREE_OF_CHECK ST_TREE_INHERITED "/"
+/* Begins an entry with the checksum of a secret line of an included file. */
+#define ST_TREE_OF_SECRET ST_TREE_OF_CHECK "/"
 
 struct st_tree_value {
     bool is_set;

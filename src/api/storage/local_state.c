@@ -113,6 +113,7 @@ static const struct st_local_row in_git[] = {
      "The marks of the [Git hooks](git.md#the-hooks)."},
     {"strata-landing/ strata-setup strata-submodules strata-ignored strata-checked strata-included strata-installed* strata-single-use", ST_OMIT, ST_NO_TEXT,
      "Notes of the merge queue and of `run`."},
+    {"strata-edited/", ST_OMIT, ST_UNREACHED, "Agents' [edits of included files](worktrees.md#what-is-committed); never emptied automatically."},
     {"strata-conflicts/ strata.replaced-*/ .strata-restoring/", ST_OMIT, ST_UNREACHED,
      "Conflicted files during a worktree's setup; the states that `restore` has replaced or is unpacking."},
     {0},

@@ -8,10 +8,13 @@
 #define GENERATED_FOLDERS ".* gen *generated*"
 #define BUILD_FOLDERS                                                                              \
     "*build build-* build_* builddir cmake-build-* dist dist-* out obj *cov coverage _site tmp "   \
-    "vendor deps *env"
+    "vendor deps *env playwright-report storybook-static test-results"
 #define LOGIN_FILES "*netrc .pypirc credentials .git-credentials .pgpass *.jks *.keystore *.tfstate"
 /* The screen finds a private key in PEM form by its text, and a certificate is public. */
 #define PUBLIC_FILES "*example* *sample* *template* *.dist *.pub *.pem"
+/* Shorter values are mostly switches and numbers. */
+#define SECRET_SIZE_MIN   6
+#define BARE_KEY_SIZE_MIN 32
 
 static bool is_in_folder(const char *path, const char *patterns)
 {
@@ -31,7 +34,9 @@ bool st_path_is_output(const char *path)
 {
     /* Below src/, a folder such as build/ is a module. */
     bool is_module = strncmp(path, "src/", strlen("src/")) == 0;
-    return st_path_is_of_tool(path) || is_in_folder(path, GENERATED_FOLDERS) ||
+    /* Many projects keep sources in site/, so it counts only as a whole. */
+    bool is_whole_site = st_name_is_one_of(st_str_of(path), "site/ */site/");
+    return st_path_is_of_tool(path) || is_in_folder(path, GENERATED_FOLDERS) || is_whole_site ||
            (!is_module && is_in_folder(path, BUILD_FOLDERS));
 }
 
@@ -40,6 +45,18 @@ bool st_path_is_source(const char *path)
     return st_name_kind_of(st_name_of_path(path)) == ST_NAME_PROGRAM ||
            st_name_has_extension(path,
                                  "sql hpp scala dart ex exs r jl zig hs clj svelte scss proto");
+}
+
+bool st_path_is_build_file(const char *path)
+{
+    return st_name_is_one_of(st_name_of_path(path),
+                             "*Makefile *.mk CMakeLists.txt meson.build Dockerfile* Containerfile "
+                             "Justfile Rakefile Gemfile Procfile Jenkinsfile");
+}
+
+bool st_path_is_temporary(const char *path)
+{
+    return is_in_folder(path, "tmp temp .tmp");
 }
 
 bool st_path_is_test(const char *path)
@@ -54,6 +71,30 @@ bool st_path_is_credential_file(const char *path)
     bool is_data = (st_name_kind_of(name) & (ST_NAME_DATA | ST_NAME_UNKNOWN)) != 0;
     return is_data && !st_name_is_one_of(name, PUBLIC_FILES) &&
            st_name_is_one_of(name, ST_CREDENTIAL_FILES " " ST_ENVIRONMENT_FILES " " LOGIN_FILES);
+}
+
+static bool names_secret(struct st_str name)
+{
+    for (struct st_str word; (word = st_name_next_word(&name)).n > 0;)
+        if (st_name_is_one_of(word, "pass pwd *passw* passphrase *secret *token *key"))
+            return true;
+    return false;
+}
+
+bool st_line_is_private(const char *path, struct st_str line)
+{
+    struct st_str value = line;
+    struct st_str name = st_take_until(&value, '=');
+    if (name.n == line.n || st_text_find(name, ": ") != NULL) {
+        value = line;
+        name = st_take_until(&value, ':');
+    }
+    if (st_line_trim(value).n < SECRET_SIZE_MIN)
+        return st_path_is_credential_file(path) && name.n >= BARE_KEY_SIZE_MIN &&
+               st_text_find(name, "_") == NULL && st_text_find(name, " ") == NULL;
+
+    bool is_reference = st_name_is_one_of(value, "*${* *<%* *environ* *env.* *env(* *env[*");
+    return !is_reference && (names_secret(name) || st_name_is_one_of(line, "*://*:*@*"));
 }
 
 bool st_link_leads_out(const char *path, struct st_str destination)

@@ -14,9 +14,13 @@ bool st_path_is_of_tool(const char *path);
 /* Whether it is in a folder that builds or tools usually write. */
 bool st_path_is_output(const char *path);
 bool st_path_is_source(const char *path);
+bool st_path_is_build_file(const char *path);
+bool st_path_is_temporary(const char *path);
 bool st_path_is_test(const char *path);
 /* Stricter than for a shared file, since projects have pages and data named after passwords and tokens. */
 bool st_path_is_credential_file(const char *path);
+/* For a line of a private file: whether it sets a password or a key, whatever the value looks like. */
+bool st_line_is_private(const char *path, struct st_str line);
 /* Whether a symbolic link at this path of a repository points out of it. */
 bool st_link_leads_out(const char *path, struct st_str destination);
 

@@ -179,6 +179,28 @@ static void look_at_sizes(struct remarking *r, struct st_str objects)
     remark(r, "large", "added a very large file");
 }
 
+/* A landing spares the file only in a checkout of the target branch. Elsewhere, Git will delete it. */
+static void look_at_taken_out(struct remarking *r)
+{
+    struct land_git *g = &r->lander->git;
+    const char *work_dir = r->task->dir;
+    json_auto_t *removed = tree_name_set(changed_files(r, "--no-renames", "--diff-filter=D"));
+    if (work_dir == NULL || work_dir[0] == '\0' || !st_git_do(land_root(g), "ls-files", "-z"))
+        return;
+
+    for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;) {
+        const char *path = st_take_until(&rest, '\0').p;
+        if (json_object_get(removed, path) != NULL &&
+            st_is_file(st_path_in(work_dir, "%s", path).text))
+            note_name(r, path);
+    }
+    remark(r, "taken_out",
+           land_format(g,
+                       "took files out of Git; after a pull or switch has deleted your copy, run "
+                       "`git restore --source=%.12s FILE`",
+                       r->work.from));
+}
+
 void land_remark(struct lander *l, const strata_landing *task, struct land_range work)
 {
     struct land_git *g = &l->git;
@@ -216,6 +238,8 @@ void land_remark(struct lander *l, const strata_landing *task, struct land_range
         note_matches(&r, changed_files(&r, "--find-renames", "--diff-filter=D"),
                      ST_STR(GUARD_TESTS));
     remark(&r, "tests", "deleted tests");
+    if (has_removed)
+        look_at_taken_out(&r);
     if (touches_tests)
         look_at_test_lines(&r);
 

@@ -374,12 +374,30 @@ static int read_task(struct worker *w, char commit[COMMIT_SIZE])
     return work_read_landing(w);
 }
 
+/* `reopen --fresh` discards no work of a nested repository, and another attempt would not change that. */
+static bool asks_about_nested_work(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    bool is_refused = a->tree.is_fresh && a->tree.caller.fault.code == ST_CONFLICT;
+    if (!is_refused || !task_tree_is_outdated(&a->tree))
+        return false;
+
+    const char *question =
+        host_format(w->h, "Can the task start afresh now? Its old worktree is %s. There, %s.",
+                    a->tree.path.text, a->tree.caller.error);
+    if (strata_task_ask(w->h->s, a->task.id, a->task.token, question) != STRATA_OK)
+        return false;
+
+    work_show(w, RUN_WAITS, "has work in a nested repository; asks an operator");
+    return true;
+}
+
 static int enter_and_run(struct worker *w, const char *commit)
 {
     struct work_attempt *a = &w->attempt;
     ST_AUTO(st_buf_release) struct st_buf advice = {.alloc = st_alloc_libc()};
     if (!work_enter_tree(w, commit, &advice))
-        return work_conclude_unprepared(w);
+        return asks_about_nested_work(w) ? 0 : work_conclude_unprepared(w);
 
     bool is_cancelled = false;
     if (a->tree.is_locked && !a->is_review && !fresh_fix_confirm(&a->tree, &is_cancelled))

@@ -264,6 +264,30 @@ static void add_installation(struct confined_view *view, const char *real, struc
     add(view, st_is_same_file(bin.text, real) ? bin.text : real, VIEW_READS);
 }
 
+struct program_folder {
+    struct confined_view *view;
+    const char *path;
+};
+
+/* A hook may skip a program that it does not find. One in a venv needs the packages of that. */
+static int add_linked_program(void *arg, const char *name)
+{
+    const struct program_folder *folder = arg;
+    struct st_pathname link = st_path_in(folder->path, "%s", name);
+    char real[ST_PATH_SIZE];
+    if (!st_is_link(link.text) || !st_real_path(link.text, real) ||
+        !confined_view_hides_path(folder->view, real) || !st_is_file(real) ||
+        !st_is_executable(real))
+        return 0;
+
+    add_program(folder->view, real);
+    add_with_links(folder->view, link.text, false);
+    if (st_path_cut_name(real) && st_path_cut_name(real) &&
+        st_exists(st_path_in(real, "pyvenv.cfg").text))
+        add(folder->view, real, VIEW_READS);
+    return 0;
+}
+
 /* The directory above one of programs may have logins, as ~/.docker has. But with a `lib` or a
  * `conda-meta`, it is an installation. ~/.local has a `lib` too, and the data of all programs. */
 static void add_search_path(struct confined_view *view)
@@ -280,6 +304,8 @@ static void add_search_path(struct confined_view *view)
         if (is_installation || out_ends_with(above, "/node_modules"))
             add_installation(view, above, dir);
         add(view, dir.text, VIEW_READS);
+        (void)st_env_posix()->list(NULL, dir.text, add_linked_program,
+                                   &(struct program_folder){view, dir.text});
     }
 }
 

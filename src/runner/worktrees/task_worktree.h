@@ -212,7 +212,7 @@ bool task_tree_add_setup_folders(struct own_tree *t, struct st_str before, struc
 /* Appends a line for each such folder of a ready worktree that Git does not ignore. */
 void task_tree_setup_folders(const struct own_tree *t, struct st_buf *lines);
 /* These warn of files that no commit has: what an agent has put into such a folder, its source files that Git
- * ignores, and what an earlier task has left. */
+ * ignores, and what an earlier task has left. The first also saves its edits of included files. */
 void task_tree_name_setup_output(struct own_tree *t);
 void task_tree_name_ignored_sources(struct own_tree *t, bool is_submitted);
 void task_tree_name_inherited(struct own_tree *t);

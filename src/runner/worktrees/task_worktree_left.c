@@ -212,6 +212,13 @@ static const char *branch_of(struct own_tree *t, const char *commit, const char 
     return host_format(t->h, "%.*s", (int)strcspn(lasting, "\n"), lasting);
 }
 
+static bool name_branch(struct own_tree *t, const char *branch, const char *commit)
+{
+    return task_tree_name_place(
+        t, host_format(t->h, "task %s has left work that has not landed on the branch %s: %.12s",
+                       t->task, branch, commit));
+}
+
 static bool name_commits(struct own_tree *t, const struct tree_moves *moves, const char *handed_in)
 {
     const char *left = list_left(t, moves, handed_in, false);
@@ -234,10 +241,7 @@ static bool name_commits(struct own_tree *t, const struct tree_moves *moves, con
             continue;
 
         out_need_memory(json_object_set_new_nocheck(named, branch, json_true()) == 0);
-        are_named = task_tree_name_place(
-            t,
-            host_format(t->h, "task %s has left work that has not landed on the branch %s: %.12s",
-                        t->task, branch, move->commit));
+        are_named = name_branch(t, branch, move->commit);
     }
     return are_named;
 }
@@ -294,11 +298,40 @@ static bool name_dropped_merges(struct own_tree *t, const struct tree_moves *mov
     return are_named;
 }
 
+/* A confined tree takes all its branches with it, also those that were made in a further worktree. */
+static bool name_other_branches(struct own_tree *t, const struct tree_moves *moves)
+{
+    if (!task_tree_is_confined(t))
+        return true;
+    if (!st_git_do(task_git(t), "for-each-ref", "--no-merged=HEAD", "--format=%(objectname)",
+                   "refs/heads"))
+        return false;
+    if (t->caller.out.n == 0)
+        return true;
+
+    t->caller.input = st_str_of(kept_output(t));
+    if (!st_git_do(task_root_git(t), "cat-file", "--batch-check"))
+        return false;
+
+    bool are_named = true;
+    for (struct st_str rest = st_str_of(kept_output(t)), line;
+         are_named && st_line_next(&rest, &line);) {
+        struct st_str id = st_take_until(&line, ' ');
+        if (!st_text_starts(line, "missing") || tree_moves_made(moves, id))
+            continue;
+
+        const char *branch = make_branch(t, host_format(t->h, "%.*s", (int)id.n, id.p));
+        are_named = branch != NULL && name_branch(t, branch, id.p);
+    }
+    return are_named;
+}
+
 bool task_tree_name_left_work(struct own_tree *t, const char *handed_in)
 {
     ST_AUTO(tree_moves_release) struct tree_moves moves = {0};
     return task_tree_read_moves(t, &moves) && name_stashes(t, &moves) &&
-           name_commits(t, &moves, handed_in) && name_dropped_merges(t, &moves);
+           name_commits(t, &moves, handed_in) && name_dropped_merges(t, &moves) &&
+           name_other_branches(t, &moves);
 }
 
 /* --- the task's own branch -------------------------------------------------------------------- */

@@ -9,6 +9,7 @@
 #include "api/internal/uncommitted_work.h"
 #include "base/os/file_replace.h"
 #include "base/util/text_scan.h"
+#include "engine/privacy/work_names.h"
 
 /* The keys of `entries` are files, and folders with a slash at their end. */
 static bool is_listed(const json_t *entries, const char *path)
@@ -93,8 +94,64 @@ void task_tree_name_ignored_sources(struct own_tree *t, bool is_submitted)
         tell(t, "ignored", names, "which Git ignores");
 }
 
+/* We run outside the sandbox, so a link of the agent's could lead us to a hidden file. */
+static bool lies_in_worktree(const struct own_tree *t, const char *path)
+{
+    char top[ST_PATH_SIZE], real[ST_PATH_SIZE];
+    return st_real_path(t->path.text, top) &&
+           st_real_path(st_path_in(top, "%s", path).text, real) &&
+           strcmp(real, st_path_in(top, "%s", path).text) == 0;
+}
+
+/* Tests change databases, so only a text counts. A shared file has reached the user's checkout by now. */
+static bool read_edit(const struct own_tree *t, const char *path, int64_t ready_ns,
+                      struct st_buf *text)
+{
+    struct st_fault fault;
+    struct st_pathname file = st_path_in(t->path.text, "%s", path);
+    bool is_edited = !st_path_is_of_tool(path) && st_file_has_changed_since(file.text, ready_ns);
+    if (!is_edited || !lies_in_worktree(t, path) ||
+        st_file_get(file.text, ST_FILE_SIZE_MAX, text, NULL, &fault) != ST_OK)
+        return false;
+
+    ST_AUTO(st_buf_release) struct st_buf original = st_buf_new();
+    (void)st_file_get(st_path_in(t->trees->root, "%s", path).text, ST_FILE_SIZE_MAX, &original,
+                      NULL, &fault);
+    return strlen(st_buf_text(text)) == text->n &&
+           !st_str_equal(st_buf_str(text), st_buf_str(&original));
+}
+
+/* Included files may have secrets, so their edits go to a folder, and not to a branch. */
+static void keep_included_edits(struct own_tree *t)
+{
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = task_tree_state(t);
+    struct st_pathname folder =
+        st_git_own_file(t->trees->root, host_format(t->h, "strata-edited/%s", t->task));
+    json_auto_t *kept = tree_name_set(ST_STR(""));
+    for (struct st_str rest = st_tree_state_text(&state, ST_TREE_READY); rest.n > 0;) {
+        ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+        struct st_str path = st_take_until(&rest, '\0');
+        if (!st_take_text(&path, "!") ||
+            !read_edit(t, path.p, state.parts[ST_TREE_READY].set_ns, &text))
+            continue;
+
+        struct st_pathname copy = st_path_in(folder.text, "%s", path.p);
+        if (st_directory_make_above(copy.text, 0700) &&
+            st_file_write(copy.text, ST_FILE_OVERWRITE, st_buf_str(&text)))
+            tree_name_set_add(kept, path.p);
+        else
+            host_warn(t->h, "cannot keep the edit of task %s as %s", t->task, copy.text);
+    }
+    if (json_object_size(kept) > 0)
+        tell(t, "included", host_format(t->h, "its edits of %s", tree_name_set_text(t->h, kept)),
+             host_format(t->h, "because included files never land; they are kept in %s",
+                         folder.text));
+}
+
 void task_tree_name_setup_output(struct own_tree *t)
 {
+    keep_included_edits(t);
+
     json_auto_t *folders = setup_folders(t);
     struct omission of_setup = {
         .kind = "setup_output",

@@ -6,6 +6,7 @@
  */
 #include "runner/worktrees/task_worktree.h"
 
+#include "api/commits/git_included.h"
 #include "base/git/git_changes.h"
 #include "base/os/file_replace.h"
 #include "base/util/text_scan.h"
@@ -176,6 +177,8 @@ bool task_tree_write_ready(struct own_tree *t, const struct earlier_files *earli
     st_buf_add_str(&list, st_buf_str(&t->caller.out));
     if (!add_ignored(t, earlier, &list) || !add_included(t, earlier, included, &list))
         return false;
+
+    st_git_list_private_lines(t->trees->root, included, &list);
     add_check_output(t, &list);
     out_need_memory(!list.failed);
     return task_tree_set(t, ST_TREE_READY, st_buf_str(&list));

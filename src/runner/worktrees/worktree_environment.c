@@ -59,10 +59,14 @@ static int names_root(void *arg, const char *name)
 
     char *text =
         st_file_read(st_path_in(search->dir.text, "%s", name).text, INSTALL_FILE_SIZE_MAX, NULL);
-    const char *found = text != NULL ? strstr(text, search->root) : NULL;
-    bool is_whole_path = found != NULL && strchr("/\r\n'\"", found[strlen(search->root)]) != NULL;
+    bool is_named = false;
+    for (char *rest = text; rest != NULL && !is_named;) {
+        char real[ST_PATH_SIZE];
+        const char *path = strsep(&rest, "\r\n'\"");
+        is_named = path[0] == '/' && is_below(st_real_path(path, real) ? real : path, search->root);
+    }
     free(text);
-    return is_whole_path;
+    return is_named;
 }
 
 static int has_editable_install(void *arg, const char *name)
@@ -92,6 +96,16 @@ static void find_venv(struct own_places *places, const char *variable)
 
     if (installs_root(venv, places->root) && !st_real_path(venv, places->venv))
         places->venv[0] = '\0';
+}
+
+/* Python reads what `pip install --user` has installed without any variable. */
+static bool user_site_installs(const char *root)
+{
+    const char *base = getenv("PYTHONUSERBASE");
+    const char *home = getenv("HOME");
+    if (base != NULL && base[0] != '\0')
+        return installs_root(base, root);
+    return home != NULL && installs_root(st_path_in(home, ".local").text, root);
 }
 
 /* No variable names a venv that is only on the PATH. So we look for the nearest one around `path`. */
@@ -175,7 +189,7 @@ const char *tree_own_variables(struct host *h, const struct task_trees *trees)
     if (trees_are_inside(trees, places.root))
         return NULL;
 
-    const char *names = NULL;
+    const char *names = user_site_installs(places.root) ? "Python's user site" : NULL;
     for (const char *const *name = search_variables; *name != NULL; name++) {
         ST_AUTO(st_buf_release) struct st_buf kept = {.alloc = st_alloc_libc()};
         if (filter_variable(&places, *name, &kept))
@@ -251,6 +265,9 @@ static void remove_own_places(const struct task_trees *trees, struct tree_enviro
     find_places(trees, &places);
     if (trees_are_inside(trees, places.root))
         return;
+
+    if (user_site_installs(places.root))
+        tree_environment_add(environment, "PYTHONNOUSERSITE=1");
 
     for (const char *const *name = search_variables; *name != NULL; name++) {
         ST_AUTO(st_buf_release) struct st_buf kept = {.alloc = st_alloc_libc()};

@@ -37,6 +37,41 @@ static void test_output(void **state)
         st_path_is_output, true,
         "dist/ web/node_modules/a.js build/src/a.c .next/a.js src/generated/a.ts env/bin/a.py a.o");
     expect(st_path_is_output, false, "lib/ web/lib/a.js src/build/a.py builders/a.py build.js");
+    expect(st_path_is_output, true, "site/ docs/site/ playwright-report/ storybook-static/a.js");
+    expect(st_path_is_output, false, "site/lib/ site/lib/a.js website/");
+}
+
+static void test_private_lines(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *path, *line;
+        bool is_private;
+    } rows[] = {
+        {".env", "DB_PASSWORD=correcthorse9", true},
+        {".env", "export apiKey = 'correcthorse9'", true},
+        {".env", "DB=postgres://ann:horse@db/shop", true},
+        {"database.yml", "  password: correcthorse9", true},
+        {"database.yml", "  password: Y29ycmVjdA==", true},
+        {"local.json", "{\"secret\":\"correcthorse9\"}", true},
+        {".npmrc", "//host/:_authToken=correcthorse9", true},
+        {"master.key",
+         "0123456789abcdef"
+         "0123456789abcdef",
+         true},
+        {"sums.txt",
+         "0123456789abcdef"
+         "0123456789abcdef",
+         false},
+        {".env", "DB_PASSWORD=", false},
+        {".env", "DB_PASSWORD=${OTHER}", false},
+        {".env", "KEYCLOAK_URL=http://localhost:8080", false},
+        {"database.yml", "  needs_password: false", false},
+        {"database.yml", "  adapter: postgresql", false},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
+        if (st_line_is_private(rows[i].path, st_str_of(rows[i].line)) != rows[i].is_private)
+            fail_msg("%s is judged wrongly", rows[i].line);
 }
 
 static void test_links(void **state)
@@ -54,6 +89,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_credentials),
         cmocka_unit_test(test_output),
+        cmocka_unit_test(test_private_lines),
         cmocka_unit_test(test_links),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -81,6 +81,35 @@ held() {
     remote_lacks_key
 }
 
+@test "a copy of an included password goes back to the agent, and a template lands" {
+    printf '%s\n' .env database.yml | tee -a .gitignore >.worktreeinclude
+    echo TEST_KEY=well-known >defaults
+    git add -A && git commit -qm include && git push -q origin main
+    KEY=correcthorse9
+    printf '%s\n' "DB_PASSWORD=$KEY" TEST_KEY=well-known HOST=localhost >.env
+    echo "  password: $KEY" >database.yml
+    add_tasks 3
+    agent 'case $T in
+        1) cp .env .env.example; git add .; git commit -qm example; $S done $T ;;
+        2) cp database.yml database.yml.bak; echo >database.yml ;;
+        3) sed "/PASSWORD/s/=.*/=/" .env >.env.example ;;
+        esac; true'
+    night 1 --attempts 1
+    states_are failed,failed,done
+    has "$(fields reason)" "database.yml.bak has a password or key from a private file"
+    remote_lacks_key
+}
+
+@test "a secret under Git LFS waits too" {
+    git lfs install --local >/dev/null || skip "needs git-lfs"
+    git lfs track '*.csv' && git add -A && git commit -qm lfs && git push -q origin main
+    add_tasks 1
+    agent 'echo "ann,$KEY" >users.csv'
+    night 1
+    same "$(held)" "1 users.csv (a GitHub token)"
+    same "$(grep -rlF "$KEY" ../hub.git)" ""
+}
+
 @test "harmless work lands at once, without a link to the user's packages" {
     add_tasks 1
     agent 'ln -s "$TOP/work/node_modules" node_modules; mkdir sub; ln -s ../file sub/link; cp fixture sub/copy

@@ -48,6 +48,23 @@ noting_hook() { # noting_hook PATH
     grep -x 'scan has run' "$EFFECTS"
 }
 
+@test "a program on the PATH runs through a link into the home, with its virtual environment" {
+    noting_hook "$HOME/tools/scanner/bin/scanner"
+    mkdir "$HOME/bin"
+    touch "$HOME/tools/scanner/pyvenv.cfg" "$HOME/tools/private"
+    ln -s ../tools/scanner/bin/scanner "$HOME/bin"
+    PATH=$HOME/bin:$PATH
+    agent 'cd ~/tools && scanner && test -e scanner/pyvenv.cfg && test ! -e private && cd - && touch work'
+    night 0 --attempts 1
+    grep -x 'scanner has run' "$EFFECTS"
+}
+
+@test "a branch of the agent's further worktree outlives the sandbox" {
+    agent 'touch work; git worktree add -qb side /tmp/side; cd /tmp/side; echo aside >aside; git add aside; git commit -qm aside'
+    night 0 --attempts 1
+    same "$(git show "$(strata show 1 | grep -om1 'strata/left-1-[0-9a-f]*'):aside")" aside
+}
+
 @test "settings that depend on the project's place hold" {
     unset GIT_AUTHOR_NAME GIT_AUTHOR_EMAIL
     echo scratch >"$HOME/ignored"

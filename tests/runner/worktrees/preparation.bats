@@ -154,6 +154,17 @@ hand_in() { # hand_in SCRIPT: a new task, from a tree of the agent's own
     same "$(cat "$TOP/seen")" "$TOP/other/bin none none /a/?.lua;;"
 }
 
+@test "an editable install of the checkout is hidden, also behind a link or among the user's packages" {
+    mkdir -p {"$TOP/venv","$HOME/.local"}/lib/python3.11/site-packages
+    ln -s "$PWD" "$TOP/link"
+    echo "$TOP/link" | tee {"$TOP/venv","$HOME/.local"}/lib/python3.11/site-packages/app.pth
+    unset PYTHONNOUSERSITE
+    export VIRTUAL_ENV=$TOP/venv
+    person 0 rules --setup true --check 'echo "${VIRTUAL_ENV-none} $PYTHONNOUSERSITE" >"$TOP/seen"'
+    hand_in 'touch a' && try 0 land
+    same "$(cat "$TOP/seen")" "none 1"
+}
+
 @test "the report names the last words of a hook that refuses the work" {
     mkdir -p .git/hooks
     printf '#!/bin/sh\ngit diff --cached --quiet && exit\nseq 40; echo the cause; exit 1\n' >.git/hooks/pre-commit

@@ -19,6 +19,8 @@
 
 /* An error has room for about this many names of files. */
 #define FILES_NAMED_MAX 8
+/* This much of a file shows what kind it is. Bytes. */
+#define HEAD_SIZE 512
 
 /* The scopes of `left`. */
 enum { LEFT_UNTIL_CHANGED, LEFT_FOR_GOOD, LEFT_BY_EARLIER_TASK, LEFT_BY_CHECK };
@@ -81,7 +83,16 @@ static bool is_in_setup_folder(const struct tree_survey *v, const char *path)
     return false;
 }
 
-/* What the agent has staged or committed is its own. So is code, a note or data that it has written into a
+/* False: the file is empty, binary, or a link. Git lists no path that leads through one. */
+static bool read_text_head(const struct tree_survey *v, const char *path, char head[HEAD_SIZE])
+{
+    struct st_pathname file = st_path_in(v->tree.root, "%s", path);
+    bool is_regular = st_is_file(file.text) && !st_is_link(file.text);
+    ssize_t size = is_regular ? st_file_head(file.text, head, HEAD_SIZE) : 0;
+    return size > 0 && strlen(head) == (size_t)size;
+}
+
+/* What the agent has staged or committed is its own. So is a text or a document that it has written into a
  * folder of the setup, unless builds write there. */
 static bool is_of_setup(const struct tree_survey *v, const struct st_git_change *change)
 {
@@ -91,13 +102,15 @@ static bool is_of_setup(const struct tree_survey *v, const struct st_git_change 
     if (change->staged != '?')
         return false;
 
-    bool is_in_folder = is_in_setup_folder(v, path);
-    bool is_known_kind = st_name_kind_of(st_name_of_path(path)) != ST_NAME_UNKNOWN;
-    if (is_in_folder && (!is_known_kind || st_path_is_output(path)))
+    if (!is_in_setup_folder(v, path))
+        return st_map_get(&v->left, LEFT_UNTIL_CHANGED, st_str_of(path)) &&
+               !has_changed_since_setup(v, path);
+    if (st_path_is_output(path) || !has_changed_since_setup(v, path))
         return true;
 
-    bool is_listed = is_in_folder || st_map_get(&v->left, LEFT_UNTIL_CHANGED, st_str_of(path));
-    return is_listed && !has_changed_since_setup(v, path);
+    char head[HEAD_SIZE];
+    bool is_known_kind = st_name_kind_of(st_name_of_path(path)) != ST_NAME_UNKNOWN;
+    return !is_known_kind && !read_text_head(v, path, head);
 }
 
 static bool is_of_earlier_task(const struct tree_survey *v, const char *path)
@@ -218,8 +231,10 @@ static bool was_taken_out(struct tree_survey *v, const char *path)
     if (!st_take_id(&bases, '\n', base) || has_changed_since_setup(v, path))
         return false;
 
-    return commit_has(v, base, path) && !commit_has(v, "HEAD", path) &&
-           st_git_is_ancestor(&v->tree.git, base, "HEAD");
+    /* The file is untracked, so if HEAD has it, its removal is staged. */
+    if (commit_has(v, "HEAD", path))
+        return true;
+    return commit_has(v, base, path) && st_git_is_ancestor(&v->tree.git, base, "HEAD");
 }
 
 /* If a file was committed before its rule in .gitattributes, Git calls it modified right after the checkout. */
@@ -406,9 +421,9 @@ int st_uncommitted_files(strata *s, const char **names)
 static bool may_be_generated(const char *path, struct st_str origins)
 {
     struct st_str name = st_name_of_path(path);
-    if (st_name_is_one_of(name, "*.d.ts *.min.* _version.py"))
+    if (st_name_is_one_of(name, "*.d.ts *.min.* _version.py *generated*"))
         return true;
-    if (!st_name_is_one_of(name, "*.js *.mjs *.cjs *.css *.c *.h *_pb2*.py"))
+    if (!st_name_is_one_of(name, "*.js *.mjs *.cjs *.css *.c *.h *_pb2*.py Makefile"))
         return false;
 
     size_t stem_size = strcspn(name.p, "._");
@@ -424,8 +439,23 @@ static bool is_of_agent(struct tree_survey *v, const char *path)
 {
     const char *own_path = st_path_for_strata(v->s, v->tree.root, path);
     bool is_shared = own_path != NULL && st_files_is_lent_to_task(v->s, &v->main_list, own_path);
-    return !is_shared && !st_path_is_output(path) && !is_in_setup_folder(v, path) &&
+    return !is_shared && !st_path_is_output(path) &&
            !is_of_setup(v, &(struct st_git_change){'?', '?', path}) && !is_of_earlier_task(v, path);
+}
+
+/* Tools write build files and scripts too, but say so at their top. Those of Automake have a version there. */
+static bool is_source(const struct tree_survey *v, const char *path)
+{
+    if (st_path_is_source(path))
+        return true;
+
+    char head[HEAD_SIZE];
+    bool is_build_file = st_path_is_build_file(path);
+    bool may_be_script = strchr(st_name_of_path(path).p, '.') == NULL;
+    if (!(is_build_file || may_be_script) || !read_text_head(v, path, head))
+        return false;
+    return (is_build_file || st_text_starts(st_str_of(head), "#!")) &&
+           !st_name_is_one_of(st_str_of(head), "*generated* *scriptversion=*");
 }
 
 /* Git names an ignored folder without its files, and so reads none of the packages and builds. */
@@ -437,7 +467,7 @@ static bool list_ignored_sources(struct tree_survey *v, struct st_buf *paths)
 
     for (struct st_git_change change; st_git_changes_next(&v->changes, &change);) {
         ST_AUTO(st_buf_release) struct st_buf files = st_buf_new();
-        if (change.staged != '!' || !is_of_agent(v, change.path))
+        if (change.staged != '!' || st_path_is_output(change.path))
             continue;
         if (change.path[strlen(change.path) - 1] != '/')
             st_buf_add_item(&files, st_str_of(change.path));
@@ -447,7 +477,7 @@ static bool list_ignored_sources(struct tree_survey *v, struct st_buf *paths)
 
         for (struct st_str rest = st_buf_str(&files); rest.n > 0;) {
             struct st_str path = st_take_until(&rest, '\0');
-            if (st_path_is_source(path.p) && is_of_agent(v, path.p))
+            if (is_of_agent(v, path.p) && is_source(v, path.p))
                 st_buf_add_item(paths, path);
         }
     }
