@@ -62,9 +62,10 @@ apt_of_debian_13() {
 }
 
 # The JavaScript that strata-serve embeds, in the versions of its lock file.
+page_modules=$root/src/frontends/serve/node_modules
 page_libraries() {
-    page=$root/src/frontends/serve
-    [ -n "$(find "$page/node_modules" -prune -newer "$page/package-lock.json" 2>/dev/null)" ] ||
+    page=${page_modules%/*}
+    [ -n "$(find "$page_modules" -prune -newer "$page/package-lock.json" 2>/dev/null)" ] ||
         quietly npm ci --prefix "$page" --ignore-scripts --no-audit --no-fund
 }
 

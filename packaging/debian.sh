@@ -41,8 +41,7 @@ split_files() {
     mv strata/usr/lib strata/usr/include libstrata-dev/usr
     mv strata/usr/share/zsh/site-functions strata/usr/share/zsh/vendor-completions
     gzip -9n strata/usr/share/man/man1/*
-    printf '%s\n' '# In the embedded library dagre.' 'spelling-error-in-binary boundries *' \
-        '# An import also understands the wrong spelling.' 'spelling-error-in-binary superceded *' |
+    printf '%s\n' '# An import also understands the wrong spelling.' 'spelling-error-in-binary superceded *' |
         install -D -m 644 /dev/stdin strata/usr/share/lintian/overrides/strata
     echo "libstrata 0 libstrata0 (>= $version)" >libstrata0/DEBIAN/shlibs
     echo 'activate-noawait ldconfig' >libstrata0/DEBIAN/triggers
@@ -62,7 +61,7 @@ documents() { # DIR
         echo "Strata has the Apache License 2.0: see /usr/share/common-licenses/Apache-2.0."
         printf '\nIt includes code under these licences:\n\n'
         cat "$("$packaging/fetch.sh" xxhash)/LICENSE" "$("$packaging/fetch.sh" utf8proc)/LICENSE.md" \
-            "$root"/src/frontends/serve/node_modules/*/LICENSE | tr -d '\r'
+            "$page_modules"/@dagrejs/*/LICENSE "$page_modules/diff/LICENSE" | tr -d '\r'
     } >"$1/copyright"
     printf 'strata (%s) unstable; urgency=medium\n\n  * Release %s.\n\n -- %s  %s\n' "$version" "$version" \
         "$maintainer" "$(date -R -d "@$SOURCE_DATE_EPOCH")" | gzip -9n >"$1/changelog.gz"

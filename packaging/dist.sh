@@ -30,7 +30,7 @@ END
         printf '==== %s\n\n' "${file##*/libc/}"
         cat "$("$packaging/fetch.sh" "${file%%/*}")/${file#*/}"
     done
-    for file in "$root"/src/frontends/serve/node_modules/*/LICENSE; do
+    for file in "$page_modules"/@dagrejs/*/LICENSE "$page_modules/diff/LICENSE"; do
         printf '==== %s\n\n' "${file##*/node_modules/}"
         cat "$file"
     done

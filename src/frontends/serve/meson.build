@@ -66,18 +66,24 @@ page_files = files(
 
 # Each library comes from `npm ci` in this folder, or else from Debian's package.
 page_libraries = {
-  'dagre/dist/dagre.min.js': '/usr/lib/python3/dist-packages/xstatic/pkg/dagre/data/dagre.min.js',
-  'diff/dist/diff.js': '/usr/share/nodejs/diff/dist/diff.js',
+  'dagre.js': {
+    'npm': 'node_modules/@dagrejs/dagre/dist/dagre.esm.js',
+    'debian': '/usr/lib/python3/dist-packages/xstatic/pkg/dagre/data/dagre.min.js',
+  },
+  'diff.js': {
+    'npm': 'node_modules/diff/dist/diff.js',
+    'debian': '/usr/share/nodejs/diff/dist/diff.js',
+  },
 }
-foreach name, packaged : page_libraries
-  path = fs.exists('node_modules' / name) ? 'node_modules' / name : packaged
+foreach name, paths : page_libraries
+  path = fs.exists(paths['npm']) ? paths['npm'] : paths['debian']
   if not fs.exists(path)
     advice = f'strata-serve needs @name@: run `scripts/deps.sh` or `npm ci --prefix src/frontends/serve`'
     assert(not get_option('serve').enabled(), advice)
     warning(advice)
     subdir_done()
   endif
-  page_files += files(path)
+  page_files += fs.copyfile(path, name)
 endforeach
 
 embedded_page = custom_target(input: page_files, output: 'embedded_page.c',

@@ -3,7 +3,7 @@
 import { find, h } from './dom.js';
 import { icon } from './icons.js';
 import { count, failure, href, taskLink, text, who } from './parts.js';
-import { hasLibrary, read, update } from './store.js';
+import { exportOf, hasLibrary, read, update } from './store.js';
 import { board, caseAt, cases, openCount, stalled, taskOf } from './workspace.js';
 
 const NODES_MAX = 60;
@@ -43,11 +43,14 @@ function edgesOf(tasks) {
 function layOut(ids, edges) {
   const shape = JSON.stringify([ids.sort(), edges.sort()]);
   if (kept?.shape === shape) return kept.layout;
-  const layout = new dagre.graphlib.Graph();
+
+  // npm's dagre is a module. Debian's is a script, which sets a global variable.
+  const library = /** @type {typeof dagre} */ (exportOf('dagre.js') ?? dagre);
+  const layout = new library.graphlib.Graph();
   layout.setGraph({ rankdir: 'LR', nodesep: 12, ranksep: 36, edgesep: 8 });
   ids.forEach(id => layout.setNode(id, { ...NODE }));
   edges.forEach(([from, to]) => layout.setEdge(from, to, {}));
-  dagre.layout(layout);
+  library.layout(layout);
   kept = { shape, layout };
   return layout;
 }
@@ -100,7 +103,7 @@ function picture(tasks, centre) {
   const linked = tasks.filter(task => task === centre || ends.has(String(task.seq)));
   const alone = tasks.filter(task => !linked.includes(task));
   const rest = alone.length > 0 && h('p.holds', {}, h('span.soft', {}, 'Without dependencies:'), alone.map(taskLink));
-  if (linked.length === 0 || !hasLibrary('dagre.min.js')) return rest;
+  if (linked.length === 0 || !hasLibrary('dagre.js')) return rest;
   const layout = layOut(
     linked.map(task => String(task.seq)),
     edges,

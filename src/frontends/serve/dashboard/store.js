@@ -90,7 +90,7 @@ export function draw() {
   fetchWanted();
 }
 
-/** Whether each library has arrived. @type {Map<string, boolean>} */
+/** What each library exports, or null while it loads. @type {Map<string, { default?: unknown } | null>} */
 const libraries = new Map();
 
 /** Whether a view can use a library. The first call loads it, and then draws again.
@@ -98,16 +98,22 @@ const libraries = new Map();
 export function hasLibrary(file) {
   // A browser never repeats an import that has failed, so each try has its own address.
   if (!libraries.has(file) && !health.error) {
-    libraries.set(file, false);
+    libraries.set(file, null);
     import(`./${file}?${Date.now()}`).then(
-      () => {
-        libraries.set(file, true);
+      library => {
+        libraries.set(file, library);
         draw();
       },
       () => libraries.delete(file),
     );
   }
-  return libraries.get(file);
+  return Boolean(libraries.get(file));
+}
+
+/** The default export of a library that has arrived, if it has one.
+ * @param {string} file */
+export function exportOf(file) {
+  return libraries.get(file)?.default;
 }
 
 export function refresh() {
