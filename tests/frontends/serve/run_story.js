@@ -79,7 +79,7 @@ export function afterMixedRun() {
 /** A task with "Load" in its title keeps the run active until the steps have ended.
  * @param {World} w @param {() => Promise<void>} steps */
 export async function duringRun(w, steps) {
-  const run = spawn(STRATA, ['--agent', 'crew', ...RUN], { ...w.options, stdio: 'ignore' });
+  const run = spawn(STRATA, ['--agent', 'crew', ...RUN, '--budget', 'none'], { ...w.options, stdio: 'ignore' });
   const ended = once(run, 'exit');
   try {
     await steps();
