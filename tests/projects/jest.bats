@@ -20,10 +20,10 @@ setup() {
   "scripts": {"prepare": "husky", "test": "jest --runInBand"},
   "commitlint": {"extends": ["@commitlint/config-conventional"]},
   "devDependencies": {
-    "@commitlint/cli": "19.8.1",
-    "@commitlint/config-conventional": "19.8.1",
+    "@commitlint/cli": "21.4.0",
+    "@commitlint/config-conventional": "21.4.0",
     "husky": "9.1.7",
-    "jest": "29.7.0"
+    "jest": "30.5.2"
   }
 }
 END

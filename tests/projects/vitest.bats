@@ -9,7 +9,7 @@ SETUP='pnpm install --frozen-lockfile'
 CHECK='pnpm test'
 
 setup() {
-    npm install --prefix "$TOOLS/pnpm" --no-package-lock pnpm@10.18.3
+    npm install --prefix "$TOOLS/pnpm" --no-package-lock pnpm@12.31.0
     PATH=$TOOLS/pnpm/node_modules/.bin:$PATH
 
     in_new_project
@@ -19,7 +19,7 @@ setup() {
 {
   "private": true,
   "scripts": {"test": "vitest run --no-isolate --no-file-parallelism"},
-  "devDependencies": {"vite": "6.3.5", "vitest": "3.2.4"}
+  "devDependencies": {"vite": "8.4.6", "vitest": "5.1.2"}
 }
 END
     write packages/lib/package.json <<<'{"name": "lib", "version": "1.0.0", "type": "module"}'

@@ -25,7 +25,7 @@ const ZONES = [
 ];
 
 if (!existsSync(`${directory}/node_modules/croner`)) {
-  const words = ['install', '--silent', '--ignore-scripts', '--prefix', directory, 'croner@11.2.0'];
+  const words = ['install', '--silent', '--ignore-scripts', '--prefix', directory, 'croner@11.2.3'];
   if (spawnSync('npm', words).status !== 0) process.exit(process.env.STRATA_MUST_INSTALL ? 1 : SKIPPED);
 }
 const { Cron } = createRequire(`${directory}/`)('croner');

@@ -8,9 +8,9 @@ set -eu
 
 dir=${1:?directory}
 shift
-judges="@modelcontextprotocol/inspector@2.12.0
-@modelcontextprotocol/sdk@1.32.2
-@modelcontextprotocol/client@2.4.0
+judges="@modelcontextprotocol/inspector@2.19.0
+@modelcontextprotocol/sdk@1.32.3
+@modelcontextprotocol/client@2.6.0
 @modelcontextprotocol/conformance@0.2.0-alpha.12
 @modelcontextprotocol/server-memory@2026.8.31"
 packages=$(printf '%s\n' "${@:-$judges}")
