@@ -2,6 +2,7 @@
 #include "actions/output/range_output.h"
 
 #include "actions/output/print_lines.h"
+#include "actions/output/remarks.h"
 #include "actions/output/task_output.h"
 
 #include <string.h>
@@ -60,7 +61,23 @@ int out_change_set(strata *s, const char *id, unsigned flags, json_t *object)
         change = add_undo(s, range.undone_by, change);
     out_need_memory(json_object_set_new(object, "change", change) == 0);
     out_change_add(change, range.spans, range.span_count);
+
+    json_t *repositories = range.has_landed ? remark_repositories(s, id) : NULL;
+    if (repositories != NULL)
+        out_need_memory(json_object_set_new(change, "repositories", repositories) == 0);
     return STRATA_OK;
+}
+
+struct out_commits out_repository_commits(const json_t *repositories)
+{
+    struct out_commits commits = {""};
+    for (size_t i = 0; i < json_array_size(repositories); i++) {
+        const json_t *one = json_array_get(repositories, i);
+        size_t size = strlen(commits.text);
+        (void)snprintf(commits.text + size, sizeof commits.text - size, "%s%s %.7s",
+                       i > 0 ? ", " : "", out_json_get(one, "name"), out_json_get(one, "commit"));
+    }
+    return commits;
 }
 
 struct out_change_size out_change_size(const json_t *change)
@@ -81,7 +98,11 @@ void out_put_change(FILE *f, const json_t *change, const char *id)
     struct out_change_size size = out_change_size(change);
     say_put(f, "change     %s%s", size.text, size.text[0] != '\0' ? " in " : "");
 
-    const json_t *ranges = json_object_get(change, "ranges");
+    /* None of the user's repositories has the commits of the composed one. */
+    const json_t *repositories = json_object_get(change, "repositories");
+    const json_t *ranges = repositories == NULL ? json_object_get(change, "ranges") : NULL;
+    if (repositories != NULL)
+        say_put(f, "%s ", out_repository_commits(repositories).text);
     for (size_t i = 0; i < json_array_size(ranges); i++) {
         const json_t *range = json_array_get(ranges, i);
         say_put(f, "%.7s..%.7s ", out_json_get(range, "from"), out_json_get(range, "to"));

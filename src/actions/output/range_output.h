@@ -12,6 +12,12 @@ void out_change_add(json_t *change, const strata_span *spans, size_t count);
  * the library has lent. Returns a code of strata.h. */
 int out_change_set(strata *s, const char *id, unsigned flags, json_t *object);
 
+/* "lib 1a2b3c4, api 5d6e7f8", from the member "repositories" of a change. */
+struct out_commits {
+    char text[512];
+};
+struct out_commits out_repository_commits(const json_t *repositories);
+
 /* "2 files, +30 -4", or "" if the figures are not known. `change` may be NULL. */
 struct out_change_size {
     char text[80];

@@ -40,6 +40,18 @@ struct st_str remark_read(strata *s, const char *task, const char *kind)
     return st_str_of(code == STRATA_OK && remark.shown != NULL ? remark.shown->value : "");
 }
 
+json_t *remark_repositories(strata *s, const char *task)
+{
+    json_t *list = NULL;
+    for (struct st_str rest = remark_read(s, task, REMARK_REPOSITORIES); rest.n > 0;) {
+        struct st_str commit = st_line_trim(st_take_until(&rest, ','));
+        struct st_str name = st_take_until(&commit, ' ');
+        json_t *entry = json_pack("{s:s%,s:s%}", "name", name.p, name.n, "commit", commit.p, commit.n);
+        list = out_json_append(list != NULL ? list : json_array(), entry);
+    }
+    return list;
+}
+
 void remarks_note(json_t *remarks, const strata_event *e)
 {
     if (e->kind != STRATA_SET || strcmp(e->entity, ST_REMARKS_ENTITY) != 0)
@@ -48,7 +60,7 @@ void remarks_note(json_t *remarks, const strata_event *e)
     char line[REMARK_SIZE];
     struct st_str task = st_str_of(e->attribute);
     struct st_str kind = st_take_until(&task, ' ');
-    if (task.n == 0)
+    if (task.n == 0 || st_str_equal(kind, ST_STR(REMARK_REPOSITORIES)))
         return;
 
     json_t *remark = json_pack("{s:o,s:s%,s:s}", "seq", out_json_task_name(task.p), "kind", kind.p,

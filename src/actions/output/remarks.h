@@ -16,11 +16,15 @@
 #define REMARK_FRESH_UNKNOWN "fresh_check_unknown"
 /* The kind for a task that an agent of a run has added; see ST_PHRASE_ADDED_BY. */
 #define REMARK_ADDED "added"
+/* The commits of a task in several repositories, as in "lib ID, api ID". They are shown with its change. */
+#define REMARK_REPOSITORIES "repositories"
 
 /* A remark is an extra, so a failure is ignored. `kind` is one word. `text` NULL removes it. */
 void remark_write(strata *s, const char *task, const char *kind, const char *text);
 /* Lent until the next call on the handle. Empty if there is none. */
 struct st_str remark_read(strata *s, const char *task, const char *kind);
+/* A new array of {"name", "commit"}, from that remark. NULL: the task has none. */
+json_t *remark_repositories(strata *s, const char *task);
 /* If the event writes a remark, sets {"seq", "kind", "text"} in the object, in place of an earlier one. */
 void remarks_note(json_t *remarks, const strata_event *e);
 /* Sets the text of each failed fresh check that stands, by its task. `target` NULL: of all branches. Returns a code. */

@@ -8,7 +8,9 @@
 #include "actions/tasks/task_answers.h"
 #include "api/commits/git_target.h"
 #include "api/commits/git_tree.h"
+#include "api/internal/composed_rule.h"
 #include "api/internal/front_rules.h"
+#include "base/git/git_members.h"
 #include "base/os/file_io.h"
 #include "base/util/text_scan.h"
 
@@ -502,13 +504,13 @@ static int check_repository(struct action_call *call, const char *target)
     char top[STRATA_PATH_SIZE];
     if (!landing_names_something(target) || !strata_work_tree(here, top))
         return STRATA_OK;
-    if (is_in_repository(top) || is_in_repository(strata_state_dir(call->s)))
+    if (st_target_has_members(target) || is_in_repository(top) || is_in_repository(strata_state_dir(call->s)))
         return STRATA_OK;
 
     return action_refuse(
         call, STRATA_INVALID,
-        "nothing was changed; give your repository a workspace of its own with "
-        "`strata init --new`, and set the rule there. --check alone works without Git",
+        "nothing was changed; name the repositories below it, as in `--land lib:main,api:master`, "
+        "or give one a workspace of its own with `strata init --new`. --check alone works without Git",
         "--land needs a Git repository, and the workspace's folder %s is not in one",
         say_shown(top).text);
 }
@@ -520,7 +522,7 @@ static void name_missing_target(struct action_call *call, const char *name)
     char top[STRATA_PATH_SIZE];
     struct st_git_tree tree;
     bool is_in_git = here != NULL && strata_work_tree(here, top) && st_git_tree_open(top, &tree);
-    if (!landing_names_something(name) || !is_in_git)
+    if (!landing_names_something(name) || st_target_has_members(name) || !is_in_git)
         return;
 
     st_git_tree_read_head(&tree);
@@ -606,6 +608,8 @@ int landing_change(struct action_call *call)
     if (code == STRATA_OK)
         code = find_flag(call, &param_hold_added, &param_no_hold_added, &change.hold_added);
     if (code == STRATA_OK)
+        code = st_composed_check_change(call->s, &change);
+    if (code == STRATA_OK)
         code = check_repository(call, change.target);
     if (code == STRATA_OK)
         code = find_folder(call, &change.folder);
@@ -618,6 +622,7 @@ int landing_change(struct action_call *call)
 
     call->wrote = code == STRATA_OK;
     if (call->wrote) {
+        code = st_composed_follow_rule(call->s);
         name_missing_target(call, change.target);
         request_rules_make_branch(call, &change);
         offer_folder(call, &change);

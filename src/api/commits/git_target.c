@@ -1,6 +1,7 @@
 /* git_target.c - see git_target.h. */
 #include "api/commits/git_target.h"
 
+#include "api/commits/composed.h"
 #include "base/util/text_scan.h"
 #include "strata.h"
 
@@ -9,9 +10,12 @@
 enum st_code st_git_target_find(struct st_git *g, const char *name, struct st_git_target *out)
 {
     *out = (struct st_git_target){.remote = ""};
+    out->is_composed = st_target_has_members(name);
     (void)snprintf(out->branch, sizeof out->branch, "refs/heads/%s", name);
+    if (out->is_composed)
+        strcpy(out->branch, ST_COMPOSED_TARGET);
     memcpy(out->ref, out->branch, sizeof out->ref);
-    if (strchr(name, '/') == NULL)
+    if (out->is_composed || strchr(name, '/') == NULL)
         return ST_OK;
 
     ST_AUTO(st_buf_release) struct st_buf remotes = st_buf_new();
@@ -49,6 +53,8 @@ static enum st_code fetch(struct st_git *g, const struct st_git_target *target, 
 
 enum st_code st_git_target_fetch(struct st_git *g, const struct st_git_target *target)
 {
+    if (target->is_composed)
+        return st_composed_import(g);
     if (target->remote[0] == '\0')
         return ST_OK;
 

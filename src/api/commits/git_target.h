@@ -15,12 +15,13 @@ struct st_git_target {
     char remote[STRATA_NAME_SIZE_MAX + 1]; /* "": the branch is local */
     char branch[ST_GIT_REF_SIZE];          /* "refs/heads/main", here or on the remote */
     char ref[ST_GIT_REF_SIZE];             /* what shows it in this repository */
+    bool is_composed;                      /* it has several repositories; see composed.h */
 };
 
 /* A local branch may have a slash too. So the name is a remote's if, and only if, that remote exists.
  * The branch need not exist. After a failure, *out is the local branch. */
 enum st_code st_git_target_find(struct st_git *g, const char *name, struct st_git_target *out);
-/* Brings out->ref up to date with the remote, if there is one. */
+/* Brings out->ref up to date with the remote or the members, if there are any. */
 enum st_code st_git_target_fetch(struct st_git *g, const struct st_git_target *target);
 /* Whether the repository has a commit that was handed in, if need be after a fetch from the target's remote.
  * It makes no reference. */

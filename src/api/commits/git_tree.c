@@ -2,6 +2,7 @@
 #include "api/commits/git_tree.h"
 
 #include "base/git/git_layout.h"
+#include "base/git/git_members.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
 #include "engine/core/record.h"
@@ -18,7 +19,7 @@ bool st_git_tree_open(const char *dir, struct st_git_tree *t)
     if (dir == NULL || dir[0] != '/')
         return false;
     snprintf(t->root, sizeof t->root, "%s", dir);
-    while (!st_git_own_dir(t->root, own)) {
+    while (!st_git_own_dir(t->root, own) || st_exists(st_path_in(own, ST_MEMBER_MARK).text)) {
         *strrchr(t->root, '/') = '\0';
         if (t->root[0] == '\0')
             return false;

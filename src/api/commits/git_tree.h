@@ -16,7 +16,7 @@ struct st_git_tree {
     char head[ST_OBJECT_ID_SIZE], branch[STRATA_NAME_SIZE_MAX + 1]; /* "": none */
 };
 
-/* False: dir is not in a work tree of Git. */
+/* False: dir is not in a work tree of Git. A member of a task's worktree counts as a folder of that. */
 bool st_git_tree_open(const char *dir, struct st_git_tree *t);
 /* Sets t->head and t->branch. */
 void st_git_tree_read_head(struct st_git_tree *t);

@@ -1,5 +1,9 @@
 library_sources += files(
   'change_record.c',
+  'composed.c',
+  'composed_commits.c',
+  'composed_files.c',
+  'composed_worktree.c',
   'git_alike.c',
   'git_apply.c',
   'git_contains.c',

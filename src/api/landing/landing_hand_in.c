@@ -6,6 +6,7 @@
  */
 #include "api/landing/landing_hand_in.h"
 
+#include "api/commits/composed_worktree.h"
 #include "api/commits/git_harm.h"
 #include "api/commits/git_included.h"
 #include "api/commits/git_markers.h"
@@ -498,7 +499,7 @@ int st_hand_in_read(strata *s, struct hand_in *h)
 
 void st_hand_in_open(strata *s, struct hand_in *h)
 {
-    h->in_git = st_git_tree_open(s->dir, &h->tree);
+    h->in_git = st_landing_tree_open(s, &h->tree);
     if (h->in_git)
         find_target(h);
 }
@@ -554,6 +555,31 @@ int st_hand_in_take(strata *s, struct hand_in *h, const char *revision)
     return st_hand_in_if_answered(s, h, take(s, h, revision));
 }
 
+/* The agent commits in the members, and one commit of the composed repository has to stand for all that. */
+static int take_in_members(strata *s, struct hand_in *h)
+{
+    if (!st_target_has_members(h->target))
+        return STRATA_OK;
+
+    bool has_members = st_git_tree_open(s->dir, &h->tree) &&
+                       st_exists(st_path_in(h->tree.git.dir, ST_MEMBERS_FILE).text);
+    if (!has_members && h->no_code)
+        return STRATA_OK;
+    if (!has_members) {
+        st_lib_fail(s, ST_CONFLICT,
+                    "not accepted: work for several repositories lands only from a worktree of "
+                    "`strata run`");
+        return st_lib_hint(s, "nothing was recorded. If you have committed the work on the target "
+                              "branches yourself, add --no-code");
+    }
+
+    struct st_git git;
+    st_git_init_at(&git, ST_GIT_FOR_LANDING, h->tree.root, &h->tree.fault);
+    if (st_composed_align(&git, (struct st_alignment){0}) != ST_OK)
+        return st_lib_fault(s, &h->tree.fault);
+    return STRATA_OK;
+}
+
 int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_task_end *end)
 {
     const char *revision = ST_HAS(end, commit) ? end->commit : NULL;
@@ -576,6 +602,10 @@ int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_ta
                     h.entity + 1);
         return st_lib_hint(s, "nothing was recorded; fix that work, commit it, and try again");
     }
+
+    code = take_in_members(s, &h);
+    if (code != STRATA_OK)
+        return code;
     if (h.no_code) {
         code = st_hand_in_if_answered(s, &h, refuse_code_in_own_tree(s, &h));
         if (code == STRATA_OK)

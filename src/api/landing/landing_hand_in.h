@@ -68,4 +68,7 @@ bool st_hand_in_is_borrowed(struct hand_in *h);
 /* For the task's tree of `run`: refuses if the agent has gone on without commits of the task's branch. */
 int st_hand_in_refuse_work_on_branch(strata *s, struct hand_in *h);
 
+/* Opens the repository in which work lands: that of the caller's directory, or the composed one. */
+bool st_landing_tree_open(const strata *s, struct st_git_tree *t);
+
 #endif

@@ -377,7 +377,7 @@ int st_range_note_landing(strata *s, const char *entity, const char *landed, con
     bool has_moved =
         strcmp(last.step.move.to, landed) == 0 && strcmp(last.step.commit, last.commit) == 0;
     struct st_git_tree tree;
-    bool is_in_git = st_git_tree_open(s->dir, &tree);
+    bool is_in_git = st_landing_tree_open(s, &tree);
     if (has_moved && is_in_git && last.step.move.from[0] != '\0')
         drop_spans_taken_off(&tree.git, &range, last.step.move.from);
 
@@ -429,7 +429,7 @@ int st_range_note_part(strata *s, const char *entity, const char *from, const ch
     add_span(&range, &part);
 
     struct st_git_tree tree;
-    if (st_git_tree_open(s->dir, &tree)) {
+    if (st_landing_tree_open(s, &tree)) {
         count_spans(&tree.git, &range);
         keep_commit(s, &tree, to);
     }

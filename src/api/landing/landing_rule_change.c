@@ -3,6 +3,7 @@
 
 #include "api/internal/front_rules.h"
 #include "api/internal/held_tasks.h"
+#include "base/git/git_members.h"
 #include "base/os/file_replace.h"
 #include "engine/markdown/plan_text.h"
 
@@ -27,6 +28,22 @@ static bool is_branch_name(const char *name)
                    (size >= 5 && strcmp(name + size - 5, ".lock") == 0);
     return !bad_start && !bad_end && strpbrk(name, " ~^:?*[\\") == NULL &&
            st_name_check(st_str_of(name)) == ST_OK;
+}
+
+/* NULL: it is valid. "": it is no branch. */
+static const char *fault_of_target(const char *target)
+{
+    if (!st_target_has_members(target))
+        return is_branch_name(target) ? NULL : "";
+    if (st_name_check(st_str_of(target)) != ST_OK)
+        return "it is too long";
+
+    struct st_members members;
+    const char *fault = st_members_parse(target, &members);
+    ST_EACH_MEMBER(m, &members)
+        if (fault == NULL && !is_branch_name(m->branch))
+            fault = "a branch has an invalid name";
+    return fault;
 }
 
 static bool is_given(const char *text)
@@ -57,8 +74,10 @@ static int check_change(strata *s, const strata_landing_change *c)
 {
     if (c->channel != NULL && c->task != NULL)
         return st_lib_fail(s, ST_USAGE, "a rule is for a channel or for a task, not for both");
-    if (is_given(c->target) && !is_branch_name(c->target))
-        return st_lib_fail(s, ST_INVALID, "'%.100s' is not the name of a branch", c->target);
+    const char *fault = is_given(c->target) ? fault_of_target(c->target) : NULL;
+    if (fault != NULL)
+        return st_lib_fail(s, ST_INVALID, "'%.100s' is not the name of a branch%s%s", c->target,
+                           fault[0] != '\0' ? ", nor a list of repositories: " : "", fault);
     if (is_given(c->check) && st_task_blank(c->check))
         return st_lib_fail(
             s, ST_INVALID,

@@ -1,4 +1,5 @@
 library_sources += files(
+  'composed_rule.c',
   'landing_bases.c',
   'landing_bypass.c',
   'landing_cases.c',

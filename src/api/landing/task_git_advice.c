@@ -5,6 +5,7 @@
 #include "api/commits/git_tree.h"
 #include "api/commits/git_work.h"
 #include "api/landing/landing_state.h"
+#include "base/git/git_members.h"
 #include "base/pure/shell_quoting.h"
 
 #include <inttypes.h>
@@ -220,6 +221,16 @@ void st_task_advise_git(strata *s, const char *entity, const strata_landing_rule
     bool has_target = rule->target[0] != '\0';
     bool needs_diff = d->task.in_review && d->commit[0] != '\0';
     bool needs_changes = !is_handed_in && d->uncommitted[0] != '\0';
+
+    /* No command of Git works on several repositories, and `run` updates their worktrees itself. */
+    if (st_target_has_members(rule->target)) {
+        ST_AUTO(st_buf_release) struct st_buf command = st_buf_new();
+        st_buf_printf(&command, "strata diff %s", entity + 1);
+        d->diff_command = needs_diff ? kept_command(s, &command) : "";
+        d->missing_count = 0;
+        return;
+    }
+
     struct st_git_tree t;
     if (!(needs_diff || needs_changes || has_target) || !st_git_tree_open(s->dir, &t))
         return;

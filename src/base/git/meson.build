@@ -9,6 +9,7 @@ library_sources += files(
   'git_layout.c',
   'git_listing.c',
   'git_maintenance.c',
+  'git_members.c',
   'git_objects.c',
   'git_public.c',
   'git_reflog.c',

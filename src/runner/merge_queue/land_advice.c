@@ -1,5 +1,6 @@
 /* land_advice.c - what the agent of a task reads when the task comes back. */
 #include "api/commits/git_target.h"
+#include "base/git/git_members.h"
 #include "runner/merge_queue/lander.h"
 
 #include "base/util/text_scan.h"
@@ -40,6 +41,8 @@ static const char *steps_to_go_on(struct land_git *g, const strata_landing *task
                     ST_PHRASE_STEPS_GO_ON
                     "%s  # unless you have claimed it; if it has failed, first: strata reopen %s\n",
                     task->id, task->id);
+    if (target != NULL && st_target_has_members(target->name))
+        return land_format(g, "%s  # `strata run` goes on with it in its worktree", steps);
     if (target != NULL && target->remote != NULL)
         steps = land_format(g, "%s  git fetch %s %s " ST_LANDING_PINS "%s\n", steps, target->remote,
                             target->branch, task->commit);

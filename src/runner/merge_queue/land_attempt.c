@@ -1,5 +1,8 @@
 /* land_attempt.c - carries out the steps of one attempt (land_steps.h), with Git and the library. */
 #include "api/internal/merge_queue.h"
+#include "actions/output/range_output.h"
+#include "base/git/git_members.h"
+#include "runner/merge_queue/land_members.h"
 #include "runner/merge_queue/lander.h"
 #include "runner/worktrees/failing_target.h"
 
@@ -140,8 +143,15 @@ struct land_sighting land_sighting_of(const struct lander *l, const struct land_
 
 static struct land_step_event read_target(struct land_job *job)
 {
-    if (!begin_with_commit(job) ||
-        !land_night_read(job->lander, job->task->rule.target, &job->target))
+    if (!begin_with_commit(job))
+        return hindered(LAND_TROUBLE);
+
+    enum land_moved finished = LAND_MOVED;
+    if (st_target_has_members(job->task->rule.target))
+        finished = land_members_finish(job->lander->host, job->git, job->scratch);
+    if (finished == LAND_MOVE_OVERTAKEN)
+        return hindered(LAND_AGAIN);
+    if (finished != LAND_MOVED || !land_night_read(job->lander, job->task->rule.target, &job->target))
         return hindered(LAND_TROUBLE);
     land_point("land:read");
 
@@ -469,10 +479,19 @@ static void update_shared_folder(struct land_job *job)
                              job->git->trouble));
 }
 
+static enum land_moved move_branches(struct land_job *job)
+{
+    const char *result = job->merge.result.text;
+    job->target.work_dir = job->task->dir;
+    if (!st_target_has_members(job->target.name))
+        return land_target_move(job->git, job->scratch, &job->target, result);
+    return land_members_move(job->lander->host, job->git, job->scratch, &job->target, job->task->id,
+                             result);
+}
+
 static struct land_step_event move_target(struct land_job *job)
 {
-    job->target.work_dir = job->task->dir;
-    switch (land_target_move(job->git, job->scratch, &job->target, job->merge.result.text)) {
+    switch (move_branches(job)) {
     case LAND_MOVED:
         land_point("land:moved");
         update_shared_folder(job);
@@ -514,7 +533,10 @@ static struct landing_event event_of_end(struct land_job *job, enum landing_reas
     const char *name = job->target.name;
     event.kind = LANDING_LANDED;
     event.commit = job->landed;
-    if (reason == LANDING_WAS_PRESENT)
+    json_auto_t *parts = remark_repositories(job->lander->host->s, job->task->id);
+    if (st_target_has_members(name) && parts != NULL)
+        event.explanation = land_format(job->git, "landed as %s", out_repository_commits(parts).text);
+    else if (reason == LANDING_WAS_PRESENT)
         event.explanation = land_format(job->git, "is on %s as %.12s already", name, job->landed);
     else
         event.explanation = land_format(job->git, "landed on %s as %.12s", name, job->landed);

@@ -1,8 +1,10 @@
 /* land_git.c - see land_git.h. */
 #include "runner/merge_queue/land_git.h"
 
+#include "api/internal/composed_rule.h"
 #include "base/git/git_layout.h"
 #include "base/util/alloc.h"
+#include "base/util/text_scan.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
@@ -45,6 +47,9 @@ void land_git_open(struct land_git *g, struct host *host)
     g->root = strata_work_tree(dir, root) ? host_format(host, "%s", root) : dir;
     g->out = (struct st_buf){.alloc = st_alloc_libc()};
 
+    struct st_pathname composed;
+    if (st_composed_is_used(host->s, &composed))
+        g->root = host_format(host, "%s", composed.text);
     if (!st_git_do(land_root(g), "rev-parse", "--path-format=absolute", "--git-common-dir"))
         return;
 
@@ -53,6 +58,27 @@ void land_git_open(struct land_git *g, struct host *host)
         return;
 
     g->common = host_format(host, "%s", real);
+    land_git_find_user(g);
+}
+
+void land_git_open_beside(struct land_git *g, const struct land_git *other, const char *root)
+{
+    *g = (struct land_git){.root = root,
+                           .guard_fd = other->guard_fd,
+                           .tick = other->tick,
+                           .tick_arg = other->tick_arg,
+                           .out = st_buf_new()};
+
+    char common[ST_PATH_SIZE];
+    const char *own = land_git_dir(g, root);
+    if (own != NULL && st_git_common_dir(own, common))
+        g->common = land_format(g, "%s", common);
+    else
+        land_trouble(g, "%s is no Git repository", root);
+}
+
+void land_git_find_user(struct land_git *g)
+{
     g->nameless = !st_git_do(land_root(g), "var", "GIT_COMMITTER_IDENT");
 }
 

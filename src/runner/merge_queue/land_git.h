@@ -16,7 +16,7 @@ struct land_hash {
 };
 
 struct land_git {
-    const char *root;        /* the work tree in which `land` was started */
+    const char *root;        /* the work tree in which `land` was started, or the composed repository */
     const char *trees_dir;   /* of the tasks; NULL: unknown */
     const char *common;      /* Git's directory that all work trees share; NULL: no repository */
     int guard_fd;            /* if above 0, local calls keep it open until they have ended */
@@ -35,6 +35,9 @@ struct land_git {
 };
 
 void land_git_open(struct land_git *g, struct host *host);
+/* For another repository, under the same guard. It starts no process, so `nameless` needs the next function. */
+void land_git_open_beside(struct land_git *g, const struct land_git *other, const char *root);
+void land_git_find_user(struct land_git *g);
 void land_git_close(struct land_git *g);
 /* Begins the work on a task: starts the runner over, and looks for hooks to switch off.
  * That holds until g->texts is reset. */

@@ -48,6 +48,7 @@ static enum land_guard enter(struct land_git *g, const char *trees_dir, const ch
                              const char *suffix, struct land_scratch *out)
 {
     const char *guard = land_format(g, "guard%s", suffix);
+    *out = (struct land_scratch){0};
     out->home = st_path_in(g->common, HOMES "/%s", directory_name(g, target));
     out->tree = st_path_in(trees_dir, HOMES "/%s%s", directory_name(g, target), suffix);
     int fd = try_guard(out->home.text, guard);
@@ -151,7 +152,7 @@ bool land_scratch_show_fresh(struct land_git *g, const struct land_scratch *scra
     return make_anew(g, scratch, commit) && land_check_out(g, scratch->tree.text, commit);
 }
 
-bool land_scratch_show(struct land_git *g, const struct land_scratch *scratch, const char *commit)
+static bool show(struct land_git *g, const struct land_scratch *scratch, const char *commit)
 {
     const char *git_dir = own_git_dir(g, scratch);
     if (git_dir != NULL) {
@@ -160,6 +161,15 @@ bool land_scratch_show(struct land_git *g, const struct land_scratch *scratch, c
             return true;
     }
     return land_git_answered(g) && land_scratch_show_fresh(g, scratch, commit);
+}
+
+bool land_scratch_show(struct land_git *g, const struct land_scratch *scratch, const char *commit)
+{
+    struct land_git *whole = scratch->whole.git;
+    if (whole == NULL)
+        return show(g, scratch, commit);
+    return show(whole, scratch->whole.scratch, scratch->whole.commit) ||
+           land_trouble(g, "%s", whole->trouble);
 }
 
 static const char *pass_key(struct land_git *g, const char *tree, uint64_t rules_mark)

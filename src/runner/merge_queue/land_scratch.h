@@ -21,6 +21,12 @@
 
 struct land_scratch {
     struct st_pathname home, tree;
+    /* Set if `tree` is only a member's folder. Then this commit is shown in place of the member's. */
+    struct {
+        struct land_git *git;
+        const struct land_scratch *scratch;
+        const char *commit;
+    } whole;
 };
 
 enum land_guard { LAND_GUARD_HELD, LAND_GUARD_BUSY, LAND_GUARD_FAILED };

@@ -3,7 +3,9 @@
 
 #include "api/commits/git_target.h"
 #include "base/os/trace.h"
+#include "base/util/text_scan.h"
 #include "runner/merge_queue/land_checkout.h"
+#include "runner/merge_queue/land_edits.h"
 #include "runner/merge_queue/land_notes.h"
 #include "runner/merge_queue/land_sandbox.h"
 
@@ -104,6 +106,28 @@ static enum land_moved move_remote(struct land_git *g, const struct land_target 
 
     bool pushed = push(g, target->remote, land_format(g, "%s:%s", result, target->branch));
     return pushed ? LAND_MOVED : LAND_MOVE_REFUSED;
+}
+
+enum land_moved land_target_look(struct land_git *g, const struct land_scratch *scratch,
+                                 const struct land_target *target, const char *result)
+{
+    const char *tree;
+    enum land_moved found = land_checkout_find(g, target, &tree);
+    if (found != LAND_MOVED)
+        return found;
+
+    land_checkout_clear_locks(g, scratch, target, tree);
+    const char *locks[] = {land_format(g, "%s/%s.lock", g->common, target->branch),
+                           tree != NULL ? land_format(g, "%s/index.lock", land_git_dir(g, tree)) : ""};
+    for (size_t i = 0; i < sizeof locks / sizeof *locks; i++) {
+        if (st_exists(locks[i])) {
+            land_trouble(g, "Git's lock %s exists", locks[i]);
+            return LAND_MOVE_WAITS;
+        }
+    }
+
+    ST_AUTO(st_buf_release) struct st_buf stages = st_buf_new();
+    return tree != NULL ? land_edits_look(g, scratch, target, tree, result, &stages) : LAND_MOVED;
 }
 
 static enum land_moved move_local(struct land_git *g, const struct land_scratch *scratch,

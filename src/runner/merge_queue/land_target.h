@@ -27,6 +27,9 @@ enum land_moved {
 bool land_target_read(struct land_git *g, const char *name, struct land_target *out);
 /* Makes sure that this repository has the commit of a task. */
 bool land_target_fetch(struct land_git *g, const struct land_target *target, const char *commit);
+/* For a local branch. LAND_MOVED: nothing is in the way of the next function. */
+enum land_moved land_target_look(struct land_git *g, const struct land_scratch *scratch,
+                                 const struct land_target *target, const char *result);
 /* Moves the branch from its tip to a descendant, unless it has moved since it was read. */
 enum land_moved land_target_move(struct land_git *g, const struct land_scratch *scratch,
                                  const struct land_target *target, const char *result);

@@ -21,6 +21,7 @@ program_sources += files(
   'land_later.c',
   'land_lock.c',
   'land_loop.c',
+  'land_members.c',
   'land_merge.c',
   'land_message.c',
   'land_notes.c',

@@ -36,7 +36,7 @@ static void remove_scratch_tree(struct leftover_walk *w, const char *path)
 static bool keep_if_caller_is_in(struct leftover_walk *w, const char *tree, const char *what)
 {
     char real[ST_PATH_SIZE];
-    bool is_in = st_real_path(tree, real) && strcmp(real, w->trees.root) == 0;
+    bool is_in = st_real_path(tree, real) && strcmp(real, w->trees.folder) == 0;
     if (is_in)
         keep(w, tree, what, LEFTOVER_IN_USE, "you are in it");
     return is_in;

@@ -61,7 +61,7 @@ static void clean_tree(struct cleaning *c, const char *task)
 
     if (!is_locked)
         leftover_tell(w, t.path.text, what, LEFTOVER_IN_USE, "a run is using it");
-    else if (st_is_same_file(t.path.text, w->trees.root))
+    else if (st_is_same_file(t.path.text, w->trees.folder))
         leftover_tell(w, t.path.text, what, LEFTOVER_IN_USE, "you are in it");
     else if (task_tree_is_watched(&t))
         leftover_tell(w, t.path.text, what, LEFTOVER_IN_USE,

@@ -2,6 +2,7 @@
 #include "runner/scheduler/preflight.h"
 #include "actions/output/landing_output.h"
 #include "actions/output/plan_files.h"
+#include "api/internal/composed_rule.h"
 #include "api/internal/remote_ledger.h"
 #include "api/internal/run_sharing.h"
 #include "api/internal/uncommitted_work.h"
@@ -62,10 +63,38 @@ static const char *without_personal_files(struct host *h, const char *root, cons
     return kept;
 }
 
+static struct unseen_work unseen_in_members(struct host *h, struct own_tree *t)
+{
+    struct unseen_work unseen = {0};
+    struct st_composition composition;
+    if (!st_composed_read(t->trees->root, &composition))
+        return unseen;
+
+    json_auto_t *ahead = json_object(), *edited = json_object();
+    ST_EACH_MEMBER(m, &composition.members) {
+        struct st_pathname dir = st_path_in(composition.folder, "%s", m->name);
+        if (st_git_is_unmerged(tree_git_in(&t->caller, dir.text), "HEAD", m->tip))
+            tree_name_set_add(ahead, m->name);
+        if (st_git_do(tree_git_in(&t->caller, dir.text), "--no-optional-locks", "status", "--porcelain") &&
+            t->caller.out.n > 0)
+            tree_name_set_add(edited, m->name);
+    }
+
+    if (json_object_size(ahead) > 0)
+        unseen.commits = host_format(h, "agents start from %s, which lacks commits of your branch in %s",
+                                     t->target, tree_name_set_text(h, ahead));
+    if (json_object_size(edited) > 0)
+        unseen.files = host_format(h, "agents do not see what you have not committed in %s",
+                                   tree_name_set_text(h, edited));
+    return unseen;
+}
+
 struct unseen_work run_unseen_work(struct host *h, struct own_tree *t)
 {
     struct unseen_work unseen = {0};
     const char *root = t->trees->root;
+    if (t->place.is_composed)
+        return unseen_in_members(h, t);
     if (st_git_is_unmerged(tree_git_in(&t->caller, root), "HEAD", t->start))
         unseen.commits =
             host_format(h, "agents start from %s, which lacks commits of your branch", t->target);
@@ -175,6 +204,9 @@ int run_preflight(struct host *h, const struct work_settings *settings, bool is_
 {
     struct task_trees trees;
     strata_landing_rule rule;
+    int code = settings->has_trees ? st_composed_follow_rule(h->s) : STRATA_OK;
+    if (code != STRATA_OK)
+        return host_fail(h, code);
     if (!settings->has_trees || !task_trees_find(h, &trees))
         return 0;
 
@@ -186,7 +218,7 @@ int run_preflight(struct host *h, const struct work_settings *settings, bool is_
     const char *target = host_format(h, "%s", rule.target);
 
     ST_AUTO(tree_rules_release) struct tree_rules rules = {0};
-    int code = tree_rules_read(h->s, NULL, settings->setup, &rules);
+    code = tree_rules_read(h->s, NULL, settings->setup, &rules);
     if (code != STRATA_OK)
         return host_fail(h, code);
 

@@ -156,7 +156,7 @@ static const char *with_wrapper_hint(struct trial_tree *t, const char *remedy)
 static const char *with_hints(struct trial_tree *t, const char *remedy)
 {
     remedy = with_wrapper_hint(t, remedy);
-    const char *folder = run_current_folder(t->h, t->trial->trees.root);
+    const char *folder = run_current_folder(t->h, t->trial->trees.folder);
     if (folder[0] == '\0' || t->rules->folder[0] != '\0')
         return remedy;
 
@@ -359,10 +359,8 @@ static bool has_hook(struct trial_tree *t, const char *dir, const char *folder, 
     return st_git_do(tree_git_in(caller, dir), "hook", "list", name) && caller->out.n > 0;
 }
 
-static struct commit_hooks find_hooks(struct trial_tree *t)
+static struct commit_hooks find_hooks(struct trial_tree *t, const char *tree, const char *root)
 {
-    const char *tree = t->tree->path.text;
-    const char *root = t->trial->trees.root;
     const char *tree_folder = hooks_folder(t, tree);
     const char *root_folder = hooks_folder(t, root);
 
@@ -440,10 +438,9 @@ static const char *message_of(struct trial_tree *t)
     return host_format(t->h, "%s", message.p);
 }
 
-static bool commit(struct trial_tree *t, const char *message)
+static bool commit(struct trial_tree *t, const char *path, const char *message)
 {
     struct tree_caller *caller = &t->tree->caller;
-    const char *path = t->tree->path.text;
 
     /* If Git knows no name, a job has one of its own too. */
     if (!st_git_do(tree_git_in(caller, path), "var", "GIT_COMMITTER_IDENT"))
@@ -454,15 +451,16 @@ static bool commit(struct trial_tree *t, const char *message)
                      "--cleanup=whitespace", "--file=-");
 }
 
-static void try_hooks(struct trial_tree *t)
+/* `where` begins the text of each point. */
+static void try_hooks_in(struct trial_tree *t, const char *tree, const char *root, const char *where)
 {
     struct host *h = t->h;
-    struct commit_hooks hooks = find_hooks(t);
+    struct commit_hooks hooks = find_hooks(t, tree, root);
     if (hooks.missing[0] != '\0') {
         struct trial_point lack = {
             .name = "hooks",
             .result = TRIAL_WARNING,
-            .text = host_format(h, "hooks of your worktree will not run in a task's worktree: %s",
+            .text = host_format(h, "%shooks of your worktree will not run in a task's worktree: %s", where,
                                 hooks.missing),
             .remedy = "commit them, or let the setup install them"};
         trial_tell(t->trial, lack);
@@ -471,13 +469,13 @@ static void try_hooks(struct trial_tree *t)
     const char *message = message_of(t);
     struct say_words subject = say_cut(message, strcspn(message, "\n"), SAY_CUT_MAX);
     struct trial_point point = {.name = "hooks"};
-    if (commit(t, message)) {
+    if (commit(t, tree, message)) {
         const char *running = hooks.running[0] != '\0' ? hooks.running : "no hook";
         point.text =
-            host_format(h, "%s will run; Git accepts the message \"%s\"", running, subject.text);
+            host_format(h, "%s%s will run; Git accepts the message \"%s\"", where, running, subject.text);
     } else {
         point.result = TRIAL_FAILED;
-        point.text = host_format(h, "a commit with the message \"%s\" fails in a fresh worktree",
+        point.text = host_format(h, "%sa commit with the message \"%s\" fails in a fresh worktree", where,
                                  subject.text);
         point.output = trial_last_lines(t->trial, st_str_of(t->tree->caller.error));
         point.remedy = with_wrapper_hint(
@@ -485,6 +483,21 @@ static void try_hooks(struct trial_tree *t)
                "If it lacks a tool: `strata rules --setup COMMAND`");
     }
     trial_tell(t->trial, point);
+}
+
+static void try_hooks(struct trial_tree *t)
+{
+    const char *tree = t->tree->path.text;
+    struct st_composition composition;
+    if (!st_composed_read(t->trial->trees.root, &composition)) {
+        try_hooks_in(t, tree, t->trial->trees.root, "");
+        return;
+    }
+
+    ST_EACH_MEMBER(m, &composition.members)
+        try_hooks_in(t, st_path_in(tree, "%s", m->name).text,
+                     st_path_in(composition.folder, "%s", m->name).text,
+                     host_format(t->h, "in %s, ", m->name));
 }
 
 /* --- all of them ------------------------------------------------------------------------------ */

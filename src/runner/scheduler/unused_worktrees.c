@@ -175,7 +175,7 @@ void spare_trees_remove_landed(struct host *h)
         return;
 
     /* Git runs in the caller's worktree, so that must not go. */
-    bool is_called_in_one = st_is_same_file(st_path_in(trees.root, "..").text, trees.dir.text);
+    bool is_called_in_one = st_is_same_file(st_path_in(trees.folder, "..").text, trees.dir.text);
     if (!is_called_in_one)
         spare_trees_list(&trees, remove_if_landed, &(struct spare_trees){.h = h, .trees = &trees});
 }

@@ -76,7 +76,7 @@ static int write_brief(struct worker *w, const char *advice, struct st_buf *out)
     if (request.job.has_tree) {
         const char *start = a->tree.is_locked ? a->tree.start : a->target;
         request.target_failure = failing_target_output(w->h, &a->rules, start);
-        request.worktree = a->tree.is_locked ? a->tree.path.text : w->trees.root;
+        request.worktree = a->tree.is_locked ? a->tree.path.text : w->trees.folder;
     }
     int code = reach_brief_write(w->h->s, &request, out);
 

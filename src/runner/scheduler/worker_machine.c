@@ -32,7 +32,7 @@ static bool disk_is_full(const struct worker *w)
         return true;
     if (!w->settings->has_trees)
         return false;
-    return st_disk_is_full(w->trees.dir.text) || st_disk_is_full(w->trees.root);
+    return st_disk_is_full(w->trees.dir.text) || st_disk_is_full(w->trees.folder);
 }
 
 void work_look_at_disk(struct worker *w)

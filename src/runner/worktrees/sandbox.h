@@ -92,6 +92,10 @@ struct st_pathname sandbox_expand(struct st_str word);
 /* Makes the tree anew, with copies of the person's references and no files. HEAD is at `start`, on
  * `branch` ("refs/heads/NAME") unless that is NULL. */
 bool tree_confined_make(const struct confinement *c, const char *branch, const char *start);
+/* The same kind of repository for a member's folder in the worktree `outer`, whose objects it borrows too. It stands
+ * at the member's tip, and has no index yet. */
+bool tree_member_repository_make(const struct confinement *c, const struct st_member *m,
+                                 const char *outer);
 /* A partial clone fetches files on demand, but a sandbox has no login for that. So this fetches those
  * of the commit beforehand. If that fails, the checkout in the sandbox names what is missing. */
 void sandbox_prefetch(const struct confinement *c, const char *commit);

@@ -15,6 +15,7 @@
 #include <stdlib.h>
 
 #define SHA1_DIGITS 40
+#define MEMBER_BRANCH "strata-task"
 
 struct repositories {
     char theirs[ST_PATH_SIZE]; /* the person's common directory */
@@ -173,6 +174,21 @@ void sandbox_prefetch(const struct confinement *c, const char *commit)
     }
 }
 
+static bool list_references(const struct confinement *c)
+{
+    return st_git_do(tree_git_in(c->caller, c->root), "for-each-ref",
+                     "--format=%(objectname) %(refname)", "refs/heads", "refs/remotes", "refs/tags");
+}
+
+/* c->caller->out has the references. */
+static bool put_all(const struct confinement *c, struct repositories *r, struct st_str settings,
+                    const char *branch, const char *commit)
+{
+    return put(r, "packed-refs", st_buf_str(&c->caller->out)) &&
+           st_directory_make(st_path_in(r->ours.text, "refs").text, 0777) &&
+           put_config(r, settings, commit) && put_shared_parts(c, r) && put_head(r, branch, commit);
+}
+
 bool tree_confined_make(const struct confinement *c, const char *branch, const char *start)
 {
     struct tree_caller *caller = c->caller;
@@ -183,8 +199,7 @@ bool tree_confined_make(const struct confinement *c, const char *branch, const c
         return tree_git_failed(caller);
 
     sandbox_prefetch(c, commit);
-    if (!st_git_do(tree_git_in(caller, c->root), "for-each-ref",
-                   "--format=%(objectname) %(refname)", "refs/heads", "refs/remotes", "refs/tags"))
+    if (!list_references(c))
         return false;
 
     /* The steps below run Git with a caller of their own, so caller->out keeps the references. */
@@ -199,10 +214,29 @@ bool tree_confined_make(const struct confinement *c, const char *branch, const c
     if (has_place && !tree_confine(c))
         return false;
 
-    bool is_made = has_place && put(&r, "packed-refs", st_buf_str(&caller->out)) &&
-                   st_directory_make(st_path_in(r.ours.text, "refs").text, 0777) &&
-                   put_config(&r, st_buf_str(&settings), commit) && put_shared_parts(c, &r) &&
-                   put_head(&r, branch, commit);
+    bool is_made = has_place && put_all(c, &r, st_buf_str(&settings), branch, commit);
+    return is_made || tree_call_fail(caller, "cannot make %s: %s", r.ours.text, strerror(errno));
+}
+
+bool tree_member_repository_make(const struct confinement *c, const struct st_member *m,
+                                 const char *outer)
+{
+    struct tree_caller *caller = c->caller;
+    ST_AUTO(st_buf_release) struct st_buf settings = st_buf_new();
+    if (!list_references(c) || !confined_settings_read(c, &settings))
+        return false;
+
+    char own[ST_PATH_SIZE];
+    char common[ST_PATH_SIZE];
+    struct repositories r = {.ours = st_path_in(c->tree, ".git.new")};
+    st_tree_remove(r.ours.text);
+    bool is_made = find_theirs(c, &r) && st_git_own_dir(outer, own) && st_git_common_dir(own, common) &&
+                   put_all(c, &r, st_buf_str(&settings), "refs/heads/" MEMBER_BRANCH, m->tip) &&
+                   put_line(&r, st_path_in("refs/heads", "%s", m->branch).text, "", m->tip) &&
+                   put(&r, ST_MEMBER_MARK, st_buf_str(&caller->out)) &&
+                   st_file_print(st_path_in(r.ours.text, "objects/info/alternates").text,
+                                 ST_FILE_APPEND, "%s/objects\n", common) &&
+                   st_file_rename(r.ours.text, st_path_in(c->tree, ".git").text);
     return is_made || tree_call_fail(caller, "cannot make %s: %s", r.ours.text, strerror(errno));
 }
 

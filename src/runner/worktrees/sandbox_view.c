@@ -413,6 +413,27 @@ static void add_repository(const struct confinement *c, struct confined_view *vi
     }
 }
 
+static bool add_members(const struct confinement *c, struct confined_view *view)
+{
+    struct st_composition composition;
+    if (!st_composed_read(c->root, &composition))
+        return true;
+
+    if (st_exists(st_path_in(composition.folder, ".git").text))
+        add_of_project(view, st_path_in(composition.folder, ".git").text);
+    ST_EACH_MEMBER(m, &composition.members) {
+        ST_AUTO(st_buf_release) struct st_buf settings = st_buf_new();
+        struct st_pathname root = st_path_in(composition.folder, "%s", m->name);
+        struct confinement of_member = {.caller = c->caller, .root = root.text};
+        if (!confined_settings_read(&of_member, &settings))
+            return false;
+
+        add_named_by_git(&of_member, st_buf_str(&settings), view);
+        add_repository(&of_member, view);
+    }
+    return true;
+}
+
 /* Strata's commands read the rules, and the files beside the tree. A later client that is not confined
  * runs the hooks of the plugin. */
 static void add_strata(const struct confinement *c, struct confined_view *view)
@@ -509,6 +530,9 @@ bool confined_view_make(const struct confinement *c, struct confined_view *view)
     add_list(view, c->rules->confine_write, '\n', VIEW_WRITES);
 
     add_repository(c, view);
+    if (!add_members(c, view))
+        return false;
+
     add_strata(c, view);
     keep_needed(view, strcmp(c->rules->confine, STRATA_BUBBLEWRAP) == 0);
     return true;

@@ -100,6 +100,8 @@ bool task_tree_find_target(struct own_tree *t, bool fetches)
         return tree_git_failed(&t->caller);
 
     t->start = t->place.ref;
+    if (t->place.is_composed && fetches && st_git_target_fetch(git, &t->place) != ST_OK)
+        return tree_git_failed(&t->caller);
     if (t->place.remote[0] == '\0')
         return true;
 

@@ -359,6 +359,17 @@ bool task_tree_snapshot(struct own_tree *t, const char *message, char commit[ST_
 /* False also if Git fails. What the set-up or Strata has written does not count. */
 bool task_tree_is_clean(struct own_tree *t);
 
+/* --- task_worktree_members.c ---------------------------------------------------------------------- */
+
+/* False: the worktree has one repository. The others then do nothing. See api/commits/composed_worktree.h. */
+bool task_tree_members(const struct own_tree *t, struct st_members *members);
+/* `m` NULL: task_git(). */
+struct st_git *task_member_git(struct own_tree *t, const struct st_member *m);
+bool task_tree_align(struct own_tree *t, enum st_leading leading);
+/* Whether each member's HEAD has all its commits and stashes. False also if Git fails. */
+bool task_tree_has_no_left_work(struct own_tree *t);
+void task_tree_name_members(struct own_tree *t, struct st_buf *advice);
+
 /* --- task_worktree_nested.c ----------------------------------------------------------------------- */
 
 /* Moves the submodules that are checked out to the commits that the tree names, as far as that works. */

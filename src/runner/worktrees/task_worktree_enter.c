@@ -311,6 +311,13 @@ static bool enter(struct own_tree *t, const char *commit, bool is_review, struct
     if (!is_new && !task_tree_copy_target(t))
         return false;
 
+    /* Only the agent knows what its unfinished steps in a member mean. */
+    if (!is_new && !task_tree_align(t, ST_MOVED_SIDE_LEADS)) {
+        st_buf_add_text(advice, "Put this right first:");
+        add_quote(advice, t->caller.error);
+        t->is_entered = t->caller.fault.code == ST_CONFLICT;
+        return t->is_entered;
+    }
     if (!task_tree_undo_review(t, advice))
         return false;
 
@@ -367,6 +374,10 @@ bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, str
     if (!enter(t, is_discarded && !is_review ? "" : commit, is_review, advice))
         return false;
 
+    if (!task_tree_align(t, ST_MOVED_SIDE_LEADS) && t->caller.fault.code != ST_CONFLICT)
+        return false;
+
+    task_tree_name_members(t, advice);
     name_setup_folders(t, advice);
     const char *ignored = t->is_from_target ? "" : task_tree_ignored_sources(t);
     if (ignored[0] != '\0') {

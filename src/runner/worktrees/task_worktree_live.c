@@ -83,7 +83,7 @@ static bool remark_on_deletions(struct own_tree *t, strata *s)
     json_auto_t *deleted = tree_name_set(ST_STR(""));
     for (struct st_str rest = st_buf_str(&paths); rest.n > 0;) {
         const char *path = st_take_until(&rest, '\0').p;
-        bool is_in_folder = st_exists(st_path_in(t->trees->root, "%s", path).text);
+        bool is_in_folder = st_exists(st_path_in(t->trees->folder, "%s", path).text);
         if (is_in_folder && !st_exists(st_path_in(t->path.text, "%s", path).text))
             tree_name_set_add(deleted, path);
     }
@@ -132,7 +132,7 @@ static bool copy_ignored_by_user(struct own_tree *t, const char *folder)
         file = sandbox_expand(ST_STR("~/.config/git/ignore"));
     if (st_git_ask(task_root_git(t), &named, "config", "-z", "--path", "core.excludesFile")) {
         const char *path = st_buf_text(&named);
-        file = st_path_in(path[0] == '/' ? "" : t->trees->root, "%s", path);
+        file = st_path_in(path[0] == '/' ? "" : t->trees->folder, "%s", path);
     }
 
     char *patterns = st_file_read(file.text, SIZE_MAX, NULL);

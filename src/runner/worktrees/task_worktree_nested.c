@@ -14,7 +14,10 @@
 
 static bool is_submodule(struct own_tree *t, const char *path)
 {
-    return st_git_do(task_git(t), "--literal-pathspecs", "submodule", "status", "--", path);
+    struct st_members members;
+    const struct st_member *m = task_tree_members(t, &members) ? st_member_with_path(&members, path) : NULL;
+    return st_git_do(task_member_git(t, m), "--literal-pathspecs", "submodule", "status", "--",
+                     m != NULL ? path + strlen(m->name) + 1 : path);
 }
 
 static bool has_unpushed_commit(struct own_tree *t, const char *path)
@@ -108,7 +111,7 @@ bool task_tree_check_links(struct own_tree *t, struct st_str raw_diff)
 
 bool task_tree_holds_no_repository(struct own_tree *t)
 {
-    if (!st_git_do(task_git(t), "ls-files", "--stage", "-z"))
+    if (!task_tree_has_no_left_work(t) || !st_git_do(task_git(t), "ls-files", "--stage", "-z"))
         return false;
 
     ST_AUTO(st_buf_release) struct st_buf entries = {.alloc = st_alloc_libc()};

@@ -41,7 +41,22 @@ struct changes {
     struct st_buf *unstaged; /* gets what `git add` has yet to see, each with a NUL; may be NULL */
     json_t *unmoved;         /* the submodules that the agent has not moved, as keys */
     bool any, is_refused;
+
+    /* Of a worktree with several repositories. */
+    struct st_members members;
+    const struct st_member *only; /* then paths begin in its folder; NULL: all count */
+    bool is_changed[ST_MEMBERS_MAX];
+    char outside[ST_PATH_SIZE]; /* a change that no member has; "": none */
 };
+
+static void note_member(struct changes *c, const struct st_uncommitted *file)
+{
+    const struct st_member *m = st_member_with_path(&c->members, file->path);
+    if (m != NULL)
+        c->is_changed[m - c->members.list] = true;
+    else if (!file->is_recorded)
+        (void)snprintf(c->outside, sizeof c->outside, "%s", file->path);
+}
 
 static int note_change(void *arg, const struct st_uncommitted *file)
 {
@@ -57,9 +72,18 @@ static int note_change(void *arg, const struct st_uncommitted *file)
         return 1;
     }
 
+    struct st_str path = st_str_of(file->path);
+    if (c->only != NULL && !(st_take_text(&path, c->only->name) && st_take_text(&path, "/")))
+        return 0;
+
+    /* The outer index does not have what is staged in a member. */
+    bool is_for_outer = c->members.count > 0 && c->only == NULL;
+    if (is_for_outer)
+        note_member(c, file);
+
     c->any = true;
-    if (!file->is_staged && c->unstaged != NULL)
-        st_buf_add(c->unstaged, file->path, strlen(file->path) + 1);
+    if ((!file->is_staged || is_for_outer) && c->unstaged != NULL)
+        st_buf_add_item(c->unstaged, path);
     return 0;
 }
 
@@ -89,13 +113,14 @@ static bool read_changes(struct changes *c)
 {
     struct own_tree *t = c->tree;
     strata *s;
-    if (!open_in_tree(t, &s))
+    bool must_align = c->only == NULL && task_tree_members(t, &c->members);
+    if ((must_align && !task_tree_align(t, ST_MOVED_SIDE_LEADS)) || !open_in_tree(t, &s))
         return false;
 
     json_auto_t *unmoved = json_object();
     task_tree_unmoved_submodules(t, unmoved);
     c->unmoved = unmoved;
-    c->any = task_tree_is_merging(t);
+    c->any = c->only == NULL && task_tree_is_merging(t);
 
     int code = st_uncommitted_each(s, note_change, c);
     if (code != STRATA_OK)
@@ -128,18 +153,18 @@ bool task_tree_is_committed(struct own_tree *t)
     return is_unchanged(t, false);
 }
 
-static bool is_all_staged(struct own_tree *t)
+static bool is_all_staged(struct own_tree *t, const struct st_member *m)
 {
     ST_AUTO(st_buf_release) struct st_buf unstaged = st_buf_new();
-    struct changes changes = {.tree = t, .unstaged = &unstaged};
+    struct changes changes = {.tree = t, .unstaged = &unstaged, .only = m};
     return read_changes(&changes) && unstaged.n == 0 && !unstaged.failed;
 }
 
 /* *any: there is something to commit. */
-static bool stage_changes(struct own_tree *t, bool *any)
+static bool stage_changes(struct own_tree *t, const struct st_member *m, bool *any)
 {
     ST_AUTO(st_buf_release) struct st_buf added = {.alloc = st_alloc_libc()};
-    struct changes changes = {.tree = t, .unstaged = &added};
+    struct changes changes = {.tree = t, .unstaged = &added, .only = m};
     if (!read_changes(&changes))
         return false;
 
@@ -151,14 +176,14 @@ static bool stage_changes(struct own_tree *t, bool *any)
     /* Without --sparse, Git refuses a file outside a sparse checkout. It stages a tracked file in an ignored
      * folder, but then exits with 1. */
     t->caller.input = st_buf_str(&added);
-    return st_git_do(task_git(t), "--literal-pathspecs", "add", "--sparse",
+    return st_git_do(task_member_git(t, m), "--literal-pathspecs", "add", "--sparse",
                      "--pathspec-from-file=-", "--pathspec-file-nul") ||
-           (t->caller.runner.status == 1 && is_all_staged(t));
+           (t->caller.runner.status == 1 && is_all_staged(t, m));
 }
 
-static bool read_staged(struct own_tree *t, char hash[HASH_LINE_SIZE])
+static bool read_staged(struct own_tree *t, const struct st_member *m, char hash[HASH_LINE_SIZE])
 {
-    if (!st_git_do(task_git(t), "write-tree"))
+    if (!st_git_do(task_member_git(t, m), "write-tree"))
         return false;
 
     (void)snprintf(hash, HASH_LINE_SIZE, "%.*s", (int)strcspn(t->caller.out.p, "\n"),
@@ -198,17 +223,20 @@ static int is_hook(void *unused, const char *name)
     return strstr(name, "commit") != NULL && !out_ends_with(name, ".sample");
 }
 
-static bool may_have_commit_hooks(struct own_tree *t)
+static bool may_have_commit_hooks(struct own_tree *t, const struct st_member *m)
 {
     const struct st_env *env = st_env_posix();
     struct st_pathname hooks = st_path_in(task_tree_common_dir(t).text, "hooks");
+    if (m != NULL)
+        hooks = st_path_in(t->path.text, "%s/.git/hooks", m->name);
     return env->list(env->ctx, hooks.text, is_hook, NULL) != 0 ||
-           st_git_ask(task_git(t), NULL, "config", "--get-regexp", "^(core\\.hookspath|hook\\.)");
+           st_git_ask(task_member_git(t, m), NULL, "config", "--get-regexp", "^(core\\.hookspath|hook\\.)");
 }
 
 /* A hook may format files. Some hooks then refuse the commit, and others let it pass without their
  * changes. So we commit again for as long as a hook changes something. */
-static bool commit_changes(struct own_tree *t, const char *message, const char *author_option)
+static bool commit_changes(struct own_tree *t, const struct st_member *m, const char *message,
+ const char *author_option)
 {
     char tried[HASH_LINE_SIZE] = "";
     char refusal[TREE_ERROR_SIZE] = "";
@@ -217,11 +245,11 @@ static bool commit_changes(struct own_tree *t, const char *message, const char *
     for (int round = 0; round < COMMIT_ROUNDS_MAX; round++) {
         char staged[HASH_LINE_SIZE];
         bool any = false;
-        if (!stage_changes(t, &any))
+        if (!stage_changes(t, m, &any))
             return false;
         if (!any && refusal[0] == '\0')
             return true;
-        if (!read_staged(t, staged))
+        if (!read_staged(t, m, staged))
             return false;
         if (!any || strcmp(staged, tried) == 0)
             break;
@@ -229,7 +257,7 @@ static bool commit_changes(struct own_tree *t, const char *message, const char *
         memcpy(tried, staged, sizeof tried);
         t->caller.input = st_str_of(message);
         bool is_made =
-            st_git_do(task_git(t), "commit", "--quiet", "--allow-empty", "--cleanup=whitespace",
+            st_git_do(task_member_git(t, m), "commit", "--quiet", "--allow-empty", "--cleanup=whitespace",
                       "--file=-", author_option, has_committed ? "--amend" : NULL);
         if (t->caller.runner.status < 0)
             return false;
@@ -239,11 +267,28 @@ static bool commit_changes(struct own_tree *t, const char *message, const char *
             return false;
 
         /* Another round scans all files, and only a hook can have changed one. */
-        if (is_made && !may_have_commit_hooks(t))
+        if (is_made && !may_have_commit_hooks(t, m))
             return true;
         (void)snprintf(refusal, sizeof refusal, "%s", is_made ? "" : t->caller.error);
     }
     return refusal[0] == '\0' || fail_by_refusal(t, refusal);
+}
+
+/* Each member commits by itself, so that its hooks run. */
+static bool commit_everywhere(struct own_tree *t, const char *message)
+{
+    struct changes changes = {.tree = t};
+    if (!task_tree_members(t, &changes.members))
+        return commit_changes(t, NULL, message, USUAL_AUTHOR);
+    if (!read_changes(&changes))
+        return false;
+    if (changes.outside[0] != '\0')
+        return tree_call_fail(&t->caller, ST_OUTSIDE_MEMBERS, changes.outside);
+
+    ST_EACH_MEMBER(m, &changes.members)
+        if (changes.is_changed[m - changes.members.list] && !commit_changes(t, m, message, USUAL_AUTHOR))
+            return false;
+    return task_tree_align(t, ST_MEMBERS_LEAD);
 }
 
 /* If the work has merged commits that are left out, no single commit is its start; the lander squashes it. */
@@ -273,14 +318,14 @@ static void add_message(struct st_buf *all, const char *own, struct st_str messa
 }
 
 /* As with a squash, the commit gets the author of the last commit, and the messages of all. */
-static bool make_one_commit(struct own_tree *t, const char *start, const char *message)
+static bool squash(struct own_tree *t, const struct st_member *m, const char *start, const char *message)
 {
-    if (!st_git_do(task_git(t), "log", "-1", "--no-show-signature", "--format=--author=%an <%ae>"))
+    if (!st_git_do(task_member_git(t, m), "log", "-1", "--no-show-signature", "--format=--author=%an <%ae>"))
         return false;
     const char *line = t->caller.out.p;
     const char *author = host_format(t->h, "%.*s", (int)strcspn(line, "\n"), line);
 
-    if (!st_git_do(task_git(t), "log", "-z", "--reverse", "--no-merges", "--no-show-signature",
+    if (!st_git_do(task_member_git(t, m), "log", "-z", "--reverse", "--no-merges", "--no-show-signature",
                    "--format=%B", "HEAD", "--not", start, "--"))
         return false;
 
@@ -296,8 +341,20 @@ static bool make_one_commit(struct own_tree *t, const char *start, const char *m
     }
     out_need_memory(!all.failed);
 
-    return st_git_do(task_git(t), "reset", "--quiet", "--soft", start) &&
-           commit_changes(t, all.p, author);
+    return st_git_do(task_member_git(t, m), "reset", "--quiet", "--soft", start) &&
+           commit_changes(t, m, all.p, author);
+}
+
+static bool make_one_commit(struct own_tree *t, const char *start, const char *message)
+{
+    struct st_members members;
+    if (!task_tree_members(t, &members))
+        return squash(t, NULL, start, message);
+
+    ST_EACH_MEMBER(m, &members)
+        if (strcmp(m->head, m->tip) != 0 && !squash(t, m, m->tip, message))
+            return false;
+    return task_tree_align(t, ST_MEMBERS_LEAD);
 }
 
 /* An agent may also commit live files. Those must not even reach the history, so the work becomes one commit
@@ -335,7 +392,7 @@ bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool
         return false;
     if (!task_tree_copy_target(t))
         return false;
-    if (!task_tree_conflicts_are_decided(t) || !commit_changes(t, message, USUAL_AUTHOR))
+    if (!task_tree_conflicts_are_decided(t) || !commit_everywhere(t, message))
         return false;
 
     struct st_git_work work;

@@ -8,6 +8,7 @@
 
 #include "base/os/file_replace.h"
 #include "base/util/alloc.h"
+#include "base/util/text_scan.h"
 
 #include <errno.h>
 
@@ -109,8 +110,45 @@ static bool list_included_of(const struct tree_preparation *p, const char *folde
     return true;
 }
 
+/* The files of a member's repository, as if that were the project. */
+struct member_files {
+    struct st_pathname root, tree;
+    struct tree_preparation preparation;
+};
+
+static const struct tree_preparation *narrow(struct member_files *files,
+                                             const struct tree_preparation *p, const char *folder,
+                                             const struct st_member *m)
+{
+    files->root = st_path_in(folder, "%s", m->name);
+    files->tree = st_path_in(p->tree != NULL ? p->tree : "", "%s", m->name);
+    files->preparation = *p;
+    files->preparation.root = files->root.text;
+    files->preparation.tree = files->tree.text;
+    return &files->preparation;
+}
+
+static bool list_included_of_members(const struct tree_preparation *p,
+                                     const struct st_composition *composition, struct st_buf *names)
+{
+    ST_EACH_MEMBER(m, &composition->members) {
+        struct member_files files;
+        ST_AUTO(st_buf_release) struct st_buf own = st_buf_new();
+        if (!list_included_of(narrow(&files, p, composition->folder, m), "", &own))
+            return false;
+
+        for (struct st_str rest = st_buf_str(&own); rest.n > 0;)
+            st_buf_printf(names, "%s/%s%c", m->name, st_take_until(&rest, '\0').p, '\0');
+    }
+    return true;
+}
+
 bool tree_list_included(const struct tree_preparation *p, struct st_buf *names)
 {
+    struct st_composition composition;
+    if (st_composed_read(p->root, &composition))
+        return list_included_of_members(p, &composition, names);
+
     const char *folder = p->rules->folder;
     return list_included_of(p, "", names) &&
            (folder[0] == '\0' || list_included_of(p, folder, names));
@@ -145,12 +183,16 @@ json_t *tree_name_set(struct st_str names)
 
 bool tree_copy_included(const struct tree_preparation *p, bool *copied)
 {
-    return copy_listed(p, p->included, copied);
+    struct st_composition composition;
+    struct tree_preparation from_user = *p;
+    if (st_composed_read(p->root, &composition))
+        from_user.root = composition.folder;
+    return copy_listed(&from_user, p->included, copied);
 }
 
 /* Git looks for a relative core.hooksPath in each work tree. husky names a folder that Git ignores, so a
  * new tree would run no hook, and Git would not say so. */
-bool tree_copy_hooks(const struct tree_preparation *p, bool *copied)
+static bool copy_hooks(const struct tree_preparation *p, bool *copied)
 {
     if (!st_git_do(tree_git_in(p->caller, p->root), "config", "--type=path", "core.hooksPath"))
         return p->caller->runner.status == 1; /* it is not set */
@@ -170,4 +212,18 @@ bool tree_copy_hooks(const struct tree_preparation *p, bool *copied)
     st_buf_add_str(&names, st_buf_str(&p->caller->out));
     out_need_memory(!names.failed);
     return copy_listed(p, st_buf_str(&names), copied);
+}
+
+bool tree_copy_hooks(const struct tree_preparation *p, bool *copied)
+{
+    struct st_composition composition;
+    if (!st_composed_read(p->root, &composition))
+        return copy_hooks(p, copied);
+
+    ST_EACH_MEMBER(m, &composition.members) {
+        struct member_files files;
+        if (!copy_hooks(narrow(&files, p, composition.folder, m), copied))
+            return false;
+    }
+    return true;
 }

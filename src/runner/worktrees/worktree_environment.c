@@ -137,8 +137,8 @@ static bool trees_are_inside(const struct task_trees *trees, const char *root)
 static void find_places(const struct task_trees *trees, struct own_places *places)
 {
     places->venv[0] = '\0';
-    if (!st_real_path(trees->root, places->root))
-        (void)snprintf(places->root, sizeof places->root, "%s", trees->root);
+    if (!st_real_path(trees->folder, places->root))
+        (void)snprintf(places->root, sizeof places->root, "%s", trees->folder);
 
     find_venv(places, "VIRTUAL_ENV");
     find_venv(places, "CONDA_PREFIX");
@@ -322,7 +322,7 @@ void tree_environment_make(struct host *h, const struct task_trees *trees,
     tree_environment_add(environment, tree_slot_setting());
     tree_environment_add(environment, "STRATA_DIR");
     tree_environment_add(environment, DEFAULT_SANDBOX_VARIABLE);
-    set_variable(environment, "STRATA_ROOT", st_str_of(trees->root));
+    set_variable(environment, "STRATA_ROOT", st_str_of(trees->folder));
     let_mise_trust(trees, environment);
     tree_environment_add(environment, tree_git_variable(environment, NULL));
 

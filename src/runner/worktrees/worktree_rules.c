@@ -3,6 +3,7 @@
 
 #include "actions/output/landing_output.h"
 #include "actions/output/remarks.h"
+#include "api/internal/composed_rule.h"
 #include "api/internal/front_rules.h"
 #include "engine/core/own_entities.h"
 
@@ -45,8 +46,13 @@ bool task_trees_dir_of(strata *s, const char *state, struct st_pathname *dir)
 bool task_trees_find(struct host *h, struct task_trees *trees)
 {
     char state[ST_PATH_SIZE];
-    return strata_work_tree(host_dir(h), trees->root) &&
-           st_real_path(strata_state_dir(h->s), state) &&
+    if (!strata_work_tree(host_dir(h), trees->folder))
+        return false;
+
+    struct st_pathname composed;
+    bool is_composed = st_composed_is_used(h->s, &composed);
+    (void)snprintf(trees->root, sizeof trees->root, "%.4095s", is_composed ? composed.text : trees->folder);
+    return st_real_path(strata_state_dir(h->s), state) &&
            task_trees_dir_of(h->s, state, &trees->dir);
 }
 

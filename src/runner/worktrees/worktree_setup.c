@@ -141,6 +141,8 @@ enum tree_prepared tree_prepare(const struct tree_preparation *p)
 {
     ST_AUTO(st_buf_release) struct st_buf conflicts = st_buf_new();
     bool has_written = false;
+    if (!tree_align_members(p->caller, p->root, p->tree, ST_OUTER_LEADS))
+        return TREE_TROUBLE;
     if (!tree_conflicts_save(p, &conflicts) || !tree_copy_included(p, &has_written))
         return TREE_TROUBLE;
 

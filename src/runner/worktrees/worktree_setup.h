@@ -12,12 +12,14 @@
 #ifndef ST_TREE_PREPARE_H
 #define ST_TREE_PREPARE_H
 
+#include "api/commits/composed_worktree.h"
 #include "runner/worktrees/worktree_call.h"
 
 /* --- worktree_rules.c ----------------------------------------------------------------------------- */
 
 struct task_trees {
-    char root[STRATA_PATH_SIZE]; /* the person's work tree */
+    char folder[STRATA_PATH_SIZE]; /* the person's work tree, or the folder above their repositories */
+    char root[STRATA_PATH_SIZE];   /* the same, or else the composed repository */
     struct st_pathname dir;      /* has all of Strata's trees for this workspace */
 };
 
@@ -125,6 +127,12 @@ const char *tree_name_set_text(struct host *h, json_t *set);
 /* Both copy from the person's tree, and set *copied if they have copied a file. */
 bool tree_copy_included(const struct tree_preparation *p, bool *copied);
 bool tree_copy_hooks(const struct tree_preparation *p, bool *copied);
+
+/* --- worktree_members.c --------------------------------------------------------------------------- */
+
+/* st_composed_align(), which also makes missing repositories. It does nothing unless `root` is a composed one. */
+bool tree_align_members(struct tree_caller *caller, const char *root, const char *tree,
+                        enum st_leading leading);
 
 /* --- worktree_conflicts.c ------------------------------------------------------------------------- */
 

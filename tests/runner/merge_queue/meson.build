@@ -19,6 +19,7 @@ command_tests += {'land-guards': files('land_guards.bats')}
 command_tests += {'land-harm': files('land_harm.bats')}
 command_tests += {'land-kills': files('land_kills.bats')}
 command_tests += {'land-lock': files('land_lock.bats')}
+command_tests += {'land-several': files('several.bats')}
 command_tests += {'night-branch': files('night_branch.bats')}
 command_tests += {'night-merge': files('night_merge.bats')}
 command_tests += {'land-requests': files('land_requests.bats')}
@@ -30,6 +31,9 @@ foreach name : has_cluster ? ['on_one_machine', 'on_a_cluster'] : ['on_one_machi
   test('land-' + name.replace('_', '-'), files('land_storm.py'), args: [strata, name], env: cluster_env,
     depends: programs, timeout: 900)
 endforeach
+
+test('land-several-storm', files('several_storm.py'), args: [strata, '--every', '9'], depends: strata, timeout: 900)
+test('land-several-storm-full', files('several_storm.py'), args: [strata, '--seed', '1'], depends: strata, timeout: 3600)
 
 foreach name : ['test_guard_patterns', 'test_land_ahead', 'test_land_queue', 'test_land_steps', 'test_landing_events']
   test(name, executable(name, name + '.c', include_directories: test_inc,

@@ -98,6 +98,10 @@ struct out_excerpt report_work_of(const json_t *task)
     const char *commit = out_json_get(task, "commit");
     bool has_own_commit = landed[0] != '\0' && commit[0] != '\0' && strcmp(landed, "no code") != 0;
 
+    const json_t *repositories = json_object_get(json_object_get(task, "change"), "repositories");
+    if (repositories != NULL)
+        return out_excerpt(out_repository_commits(repositories).text);
+
     char text[2 * sizeof(struct out_excerpt)];
     (void)snprintf(text, sizeof text, "%s%s%.*s", landed, has_own_commit ? ", " : "",
                    has_own_commit ? REPORT_COMMIT_SHOWN : 0, commit);

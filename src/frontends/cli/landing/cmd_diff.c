@@ -12,6 +12,7 @@
 #include "api/commits/git_tree.h"
 #include "api/commits/git_work.h"
 #include "api/commits/worktree_state.h"
+#include "api/internal/composed_rule.h"
 #include "api/internal/file_history.h"
 #include "api/internal/work_elsewhere.h"
 #include "base/os/file_replace.h"
@@ -371,10 +372,10 @@ static void scan_piece(void *arg, int stream, struct st_str bytes)
     scan_held(scan, CHARACTER_SIZE_MAX);
 }
 
-static bool has_controls(struct cli *c, const char *const *words)
+static bool has_controls(const char *dir, const char *const *words)
 {
     struct diff_scan scan = {.held = {.alloc = st_alloc_libc()}};
-    (void)st_git_stream(cli_dir(c), words, scan_piece, &scan);
+    (void)st_git_stream(dir, words, scan_piece, &scan);
     scan_held(&scan, 0);
     st_buf_release(&scan.held);
     return scan.has_controls;
@@ -410,8 +411,8 @@ static int show_spans(struct shown_spans *spans, const char **words)
         words[count++] = "--binary";
 
     add_arguments(c, true, words, count);
-    if (!is_for_program && has_controls(c, words)) {
-        status = st_git_stream(cli_dir(c), words, print_piece, NULL);
+    if (!is_for_program && has_controls(spans->git.cwd, words)) {
+        status = st_git_stream(spans->git.cwd, words, print_piece, NULL);
         (void)cli_flush(c);
         cli_note(c, "this diff has control characters, so they are spelled out, without a pager");
         return status >= 0 ? status : cli_exit(c, STRATA_IO);
@@ -423,7 +424,7 @@ static int show_spans(struct shown_spans *spans, const char **words)
     st_end_on_closed_pipe(true);
 
     add_arguments(c, false, words, count);
-    st_git_become(cli_dir(c), words);
+    st_git_become(spans->git.cwd, words);
     return cli_error(c, STRATA_UNAVAILABLE, "`strata diff` needs the program git",
                      "cannot start git: %s", strerror(errno));
 }
@@ -463,7 +464,7 @@ static int add_text(struct shown_spans *spans, const char **words, json_t *chang
     words[count] = NULL;
 
     struct diff_text text = {.kept = {.alloc = st_alloc_libc()}};
-    if (spans->count > 0 && st_git_stream(cli_dir(spans->c), words, keep_piece, &text) != 0)
+    if (spans->count > 0 && st_git_stream(spans->git.cwd, words, keep_piece, &text) != 0)
         status = cli_error(spans->c, STRATA_IO, "`strata diff` without --json shows why",
                            "Git could not make the diff");
 
@@ -549,7 +550,10 @@ static int cmd_diff(struct cli *c)
         return c->status;
 
     struct shown_spans spans = {.c = c};
-    st_git_init_at(&spans.git, ST_GIT_FOR_LANDING, cli_dir(c), &spans.fault);
+    struct st_pathname composed;
+    bool is_composed = st_composed_is_used(c->s, &composed);
+    st_git_init_at(&spans.git, ST_GIT_FOR_LANDING, is_composed ? composed.text : cli_dir(c),
+                   &spans.fault);
 
     int status = has_task ? find_of_task(&spans, c->args[task]) : find_of_last_run(&spans);
     if (status == 0)

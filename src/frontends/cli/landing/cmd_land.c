@@ -1,6 +1,7 @@
 /* cmd_land.c - `land`: checks the tasks that wait to land, and moves their target. */
 #include "actions/output/landing_output.h"
 #include "actions/output/pull_request_output.h"
+#include "api/internal/composed_rule.h"
 #include "api/internal/merge_queue.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/process_link.h"
@@ -251,6 +252,10 @@ static int cmd_land(struct cli *c)
     cli_refresh_ledger(c);
 
     bool is_on_its_own = !cli_given(c, &opt_of_run) && !cli_given(c, &opt_ahead);
+    int code = is_on_its_own ? st_composed_follow_rule(c->s) : STRATA_OK;
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+
     int status = is_on_its_own ? cli_start_nights(c, NULL, false) : 0;
     if (status != 0)
         return status;

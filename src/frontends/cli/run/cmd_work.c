@@ -1,5 +1,6 @@
 /* cmd_work.c - `work` and `run`: a command for each task, by one worker or by the jobs of a leader. */
 #include "actions/output/task_output.h"
+#include "api/internal/composed_rule.h"
 #include "api/internal/remote_ledger.h"
 #include "frontends/cli/common/remote_open.h"
 #include "frontends/cli/coordination/cli_ledger.h"
@@ -81,7 +82,11 @@ static int only_try(struct cli *c, struct work_settings *settings)
         status = run_propose_rule(c, settings);
     if (status == 0)
         status = run_budget_choose(c, settings);
-    return status != 0 ? status : run_try(c, settings, &of_file);
+    if (status != 0)
+        return status;
+
+    int code = st_composed_follow_rule(c->s);
+    return code == STRATA_OK ? run_try(c, settings, &of_file) : cli_fail(c, code);
 }
 
 static json_t *json_list(char *const *words)

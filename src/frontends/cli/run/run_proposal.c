@@ -7,8 +7,11 @@
 #include "frontends/cli/run/run_proposal.h"
 
 #include "actions/output/commit_message.h"
+#include "api/commits/git_tree.h"
+#include "api/internal/composed_rule.h"
 #include "api/internal/front_rules.h"
 #include "api/internal/remote_ledger.h"
+#include "base/git/git_members.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/coordination/cli_ledger.h"
@@ -439,6 +442,81 @@ static void read_project(struct codebase *p, strata_landing_change *rule)
         rule->message = "feat: {{subject}}" COMMIT_MESSAGE_BODY;
 }
 
+/* --- several repositories --------------------------------------------------------------------- */
+
+/* "lib:main,api:master", of the repositories directly below the folder. NULL: it is no such folder. */
+static const char *find_members(struct cli *c, const char *root)
+{
+    const char *list = NULL;
+    size_t count = 0;
+    json_auto_t *names = tree_names_in(root);
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        struct st_git_tree tree;
+        const char *name = json_string_value(json_array_get(names, i));
+        struct st_pathname dir = st_path_in(root, "%s", name);
+        if (name[0] == '.' || !st_is_directory(st_path_in(dir.text, ".git").text) ||
+            !st_git_tree_open(dir.text, &tree))
+            continue;
+
+        st_git_tree_read_head(&tree);
+        const char *longer = cli_format(c, "%s%s%s:%s", count > 0 ? list : "", count > 0 ? "," : "",
+                                        name, tree.branch);
+        strata_landing_change rule = {.size = sizeof rule, .target = longer};
+        if (st_composed_check_change(c->s, &rule) == STRATA_OK) {
+            list = longer;
+            count++;
+        }
+    }
+
+    /* A repository with one clone in it is rather a project with a dependency. */
+    return count > 1 || !st_exists(st_path_in(root, ".git").text) ? list : NULL;
+}
+
+static const char *with_command(struct cli *c, const char *all, const char *folder, const char *command)
+{
+    if (command == NULL)
+        return all;
+    return cli_format(c, "%s%s(cd %s && %s)", all != NULL ? all : "", all != NULL ? " && " : "",
+                      cli_shell_line(c, ST_GIT_ARGS(folder)), command);
+}
+
+/* A pattern with a slash before its end is relative to the top. */
+static const char *with_guards(struct cli *c, const char *all, const char *folder, const char *patterns)
+{
+    for (struct st_str rest = st_str_of(patterns); rest.n > 0;) {
+        struct st_str pattern = st_take_until(&rest, '\n');
+        bool is_anchored = pattern.n > 0 && memchr(pattern.p, '/', pattern.n - 1) != NULL;
+        (void)st_take_text(&pattern, "/");
+        const char *line = cli_format(c, "%s%s%.*s", is_anchored ? folder : "", is_anchored ? "/" : "",
+                                      (int)pattern.n, pattern.p);
+        if (!st_text_lists(st_str_of(all), '\n', st_str_of(line)))
+            all = cli_format(c, "%s%s%s", all, all[0] != '\0' ? "\n" : "", line);
+    }
+    return all;
+}
+
+static void read_members(struct cli *c, const char *root, strata_landing_change *rule)
+{
+    struct st_members members;
+    (void)st_members_parse(rule->target, &members);
+    rule->guard = "";
+    ST_EACH_MEMBER(m, &members) {
+        strata_landing_change own = {0};
+        struct codebase project = {c, .root = cli_format(c, "%s/%s", root, m->name), .folder = ""};
+        read_project(&project, &own);
+        propose_guards(&project, &own);
+        tree_caller_release(&project.caller);
+
+        rule->setup = with_command(c, rule->setup, m->name, own.setup);
+        rule->check = with_command(c, rule->check, m->name, own.check);
+        rule->guard = with_guards(c, rule->guard, m->name, own.guard);
+        if (rule->message == NULL || strstr(own.message, "{{subject}}") != NULL)
+            rule->message = own.message;
+    }
+}
+
+/* --- asking ----------------------------------------------------------------------------------- */
+
 static void show_part(const char *name, const char *value)
 {
     if (value != NULL)
@@ -460,7 +538,8 @@ static void show_patterns(const char *name, const char *patterns, const char *me
 
 static void show_rule(const strata_landing_change *rule)
 {
-    say_line(stderr, "This repository has no landing rule. With this one, each task gets its own");
+    say_line(stderr, "This %s has no landing rule. With this one, each task gets its own",
+             st_target_has_members(rule->target) ? "folder" : "repository");
     say_line(stderr, "worktree, and is done only when its work is on the branch:");
     show_part("--land", rule->target);
     show_part("--folder", rule->folder);
@@ -469,7 +548,8 @@ static void show_rule(const strata_landing_change *rule)
     show_part("--check", rule->check);
     show_part("--message", rule->message);
     show_patterns("--guard", rule->guard, "work that touches these waits for you");
-    show_part("--reuse-trees", "(worktrees keep their dependencies and build caches)");
+    if (rule->reuse_trees != NULL)
+        show_part("--reuse-trees", "(worktrees keep their dependencies and build caches)");
     show_part("--hold-added", "(tasks that agents add wait for you)");
     if (rule->check == NULL)
         say_line(stderr,
@@ -572,6 +652,15 @@ int run_propose_rule(struct cli *c, const struct work_settings *settings)
         return 0;
     if (!lacks_rule(c))
         return run_offer_sandbox(c);
+
+    const char *members = find_members(c, root);
+    if (members != NULL) {
+        strata_landing_change rule = {.size = sizeof rule, .hold_added = "yes", .target = members};
+        read_members(c, root, &rule);
+        if (settings->setup != NULL)
+            rule.setup = settings->setup;
+        return ask_and_set(c, &rule, settings);
+    }
 
     /* Outside Git, before the first commit and on a detached HEAD, there is no branch to propose. */
     const char *head = cli_git_line(c, ST_GIT_ARGS("rev-parse", "--symbolic-full-name", "HEAD"));

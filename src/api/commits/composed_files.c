@@ -1,0 +1,63 @@
+/* composed_files.c - the files of a plain folder that go with its members, such as a Makefile; see composed.h. */
+#include "api/commits/composed.h"
+
+#include "base/os/file_replace.h"
+#include "base/util/alloc.h"
+#include "base/util/text_scan.h"
+#include "engine/privacy/file_names.h"
+#include "engine/privacy/secret_formats.h"
+#include "engine/privacy/work_names.h"
+
+/* Each worktree gets a copy, and a larger file is no script or note. Bytes. */
+#define COPY_SIZE_MAX (1u << 20)
+/* The first would make the members' files look modified. The others are output, and change all the time. */
+#define LEFT_OUT ".gitattributes .gitmodules .DS_Store *.log *.out"
+
+struct file_copying {
+    const char *folder;
+    const char *prefix; /* of the paths in the directory that is being listed */
+    struct st_buf *stream;
+};
+
+static int add_file(void *arg, const char *name)
+{
+    const struct file_copying *c = arg;
+    struct st_pathname place = st_path_in(c->folder, "%s%s", c->prefix, name);
+    const char *path = place.text + strlen(c->folder) + 1;
+    bool is_plain = st_is_file(place.text) && strpbrk(name, "\"\n") == NULL;
+    if (!is_plain || st_name_is_one_of(st_str_of(name), LEFT_OUT) ||
+        st_path_is_credential_file(path))
+        return 0;
+
+    ST_AUTO(st_buf_release) struct st_buf bytes = st_buf_new();
+    struct st_fault ignored;
+    if (st_file_get(place.text, COPY_SIZE_MAX, &bytes, NULL, &ignored) != ST_OK)
+        return 0;
+
+    /* Without its settings, a client would lack the user's deny rules. */
+    struct st_str text = st_buf_str(&bytes);
+    bool is_of_client = c->prefix[0] != '\0';
+    if (!is_of_client && st_secret_next(&text, &(struct st_found_secret){0}))
+        return 0;
+
+    st_buf_printf(c->stream, "M %s inline %s\n", st_is_executable(place.text) ? "755" : "644",
+                  path);
+    st_composed_add_data(c->stream, st_buf_str(&bytes));
+    return 0;
+}
+
+/* The commit has no time and no parent, so the same files give the same commit. */
+enum st_code st_composed_copy_files(struct st_git *g, const char *folder,
+                                    char commit[ST_OBJECT_ID_SIZE])
+{
+    static const char *const prefixes[] = {"", ".claude/", ".claude/hooks/"};
+    ST_AUTO(st_buf_release) struct st_buf stream = st_buf_new();
+    st_buf_add_text(&stream, "commit " ST_COMPOSED_DRAFT "\nmark :1\ncommitter " ST_IMPORTER
+                             " 0 +0000\ndata 0\n");
+
+    const struct st_env *env = st_env_posix();
+    for (size_t i = 0; i < sizeof prefixes / sizeof *prefixes; i++)
+        (void)env->list(env->ctx, st_path_in(folder, "%s.", prefixes[i]).text, add_file,
+                        &(struct file_copying){folder, prefixes[i], &stream});
+    return st_composed_commit(g, &stream, commit);
+}
