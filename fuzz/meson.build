@@ -11,6 +11,7 @@ fuzz_targets = [
   'file_names',
   'git_batch',
   'git_listings',
+  'git_members',
   'git_tree',
   'guard_entries',
   'headless_result',

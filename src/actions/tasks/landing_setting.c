@@ -20,7 +20,7 @@ const struct param param_target = {
     .name = "land",
     .option = "--land",
     .placeholder = "BRANCH",
-    .help = "a task is done when its commit is on this branch, such as main or origin/main",
+    .help = "a task is done when its commit is on this branch, such as main or origin/main; for several repositories: lib:main,api:master",
     .type = PARAM_WORD,
 };
 const struct param param_check = {

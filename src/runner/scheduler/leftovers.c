@@ -4,6 +4,7 @@
 #include "actions/machine/dashboard_link.h"
 #include "actions/machine/machine_files.h"
 #include "api/commits/git_tree.h"
+#include "api/internal/composed_rule.h"
 #include "api/internal/merge_queue.h"
 #include "api/internal/old_local_state.h"
 #include "base/util/text_scan.h"
@@ -149,13 +150,13 @@ static void name_cluster(struct leftover_walk *w)
 
 /* This workspace's directories in it. */
 struct project_places {
-    struct st_pathname trees, rules, page;
+    struct st_pathname trees, rules, page, composed;
 };
 
 static bool is_own(const struct project_places *own, const char *path)
 {
     return strcmp(path, own->trees.text) == 0 || strcmp(path, own->rules.text) == 0 ||
-           strcmp(path, own->page.text) == 0;
+           strcmp(path, own->page.text) == 0 || strcmp(path, own->composed.text) == 0;
 }
 
 static bool has_only_own(const char *folder, const struct project_places *own)
@@ -206,6 +207,30 @@ static void note_tree(void *walk, const char *name, bool has_directory)
         w->has_kept = true;
 }
 
+static void remove_pins(const char *repository)
+{
+    ST_AUTO(tree_caller_release) struct tree_caller caller = {};
+    if (!st_exists(st_path_in(repository, ".git").text) ||
+        !st_git_do(tree_git_in(&caller, repository), "for-each-ref", "--format=delete %(refname)", ST_COMPOSED_PINS))
+        return;
+
+    caller.input = st_buf_str(&caller.out);
+    (void)st_git_do(tree_git_in(&caller, repository), "update-ref", "--stdin");
+}
+
+static void judge_composed(struct leftover_walk *w, const char *root)
+{
+    struct st_composition composition;
+    bool has_members = st_composed_read(root, &composition);
+    judge_directory(w, root, "the combined history of this folder's repositories");
+    if (!has_members || st_exists(root))
+        return;
+
+    remove_pins(composition.folder);
+    ST_EACH_MEMBER(m, &composition.members)
+        remove_pins(st_path_in(composition.folder, "%s", m->name).text);
+}
+
 static void judge_user_directory(struct leftover_walk *w)
 {
     struct st_pathname home;
@@ -230,6 +255,9 @@ static void judge_user_directory(struct leftover_walk *w)
     judge_directory(w, own.trees.text, "the folder of this project's worktrees");
     judge_directory(w, own.rules.text,
                     "the target branch and the commands that you gave `strata rules`");
+    if (st_composed_place(w->h->s, &own.composed))
+        judge_composed(w, own.composed.text);
+
     bool is_page_spare = judge_page(w, own.page.text);
     name_cluster(w);
 

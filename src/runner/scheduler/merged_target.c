@@ -2,6 +2,7 @@
 #include "runner/scheduler/merged_target.h"
 
 #include "api/commits/git_run_branch.h"
+#include "base/git/git_members.h"
 #include "base/util/text_scan.h"
 
 #define LOCAL_PREFIX "refs/heads/"
@@ -135,6 +136,9 @@ static const char *find_base(struct merge_search *x)
 
 const char *merged_target_find(struct host *h, const char *target)
 {
+    if (st_target_has_members(target))
+        return NULL;
+
     struct st_fault fault;
     struct merge_search x = {.h = h, .name = target};
     st_git_init_at(&x.git, ST_GIT_FOR_LANDING, host_dir(h), &fault);

@@ -9,3 +9,4 @@ library_tests += {'git_running': files('test_git_running.c')}
 library_tests += {'git_url': files('test_git_url.c')}
 library_tests += {'git_address': files('test_git_address.c')}
 library_tests += {'git_answer': files('test_git_answer.c')}
+library_tests += {'git_members': files('test_git_members.c')}

@@ -14,7 +14,7 @@ setup() {
 
 @test "each changed repository gets a commit by its own user, and all commands name those" {
     unset GIT_AUTHOR_EMAIL GIT_COMMITTER_EMAIL
-    git -C lib config user.email ann@home.invalid
+    export EMAIL=ann@home.invalid
     git -C api config user.email ann@work.invalid
     git init -q -b main web
     echo page >web/page
@@ -190,4 +190,14 @@ refuses() { # refuses REASON OPTION...
     yes | timeout 100 script -qec "'$STRATA' run -- '$TOP/agent'" /dev/null >"$TOP/said"
     has "$(strata rules)" "land: api:master,lib:main"
     has "$(strata rules)" "(cd lib && make test)"
+}
+
+@test "uninit --clean leaves nothing in the repositories or the user's state" {
+    land_in_both
+    add_tasks 1
+    agent "$BOTH"
+    night 0
+    person 0 uninit --clean
+    hasnt "$(git -C lib for-each-ref)" strata
+    [ ! -e "$HOME/.local/state/strata/composed" ]
 }

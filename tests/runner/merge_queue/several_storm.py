@@ -83,12 +83,11 @@ class Shop:
         return done.stdout
 
     def add_task(self, kind: str, repositories: list[str]) -> None:
-        number = len(self.plans) + 1
+        number = json.loads(self.do(self.strata, "add", f"Task {len(self.plans) + 1}", "--json"))["data"]["seq"]
         self.plans[number] = repositories
         if kind == "hopeless":
             self.hopeless.add(number)
         (self.top / "plans" / str(number)).write_text(f"{kind} {' '.join(repositories)}\n")
-        self.do(self.strata, "add", f"Task {number}")
 
     def act_as_user(self) -> None:
         """A lock of a killed Git may refuse the commit. Then the user gives it up."""
@@ -154,13 +153,13 @@ class Shop:
         for name, branch in BRANCHES.items():
             subjects = self.do("git", "-C", name, "log", "--format=%s", branch).splitlines()
             files = self.do("git", "-C", name, "ls-tree", "--name-only", branch).split()
-            for number, repositories in self.plans.items():
+            for place, (number, repositories) in enumerate(self.plans.items(), 1):
                 wanted = int(number in done and name in repositories)
-                found = (subjects.count(f"Task {number}"), files.count(f"task-{number}"))
+                found = (subjects.count(f"Task {place}"), files.count(f"task-{number}"))
                 if found != (wanted, wanted):
                     faults.append(f"{name} has {found} commits and files of task {number}, not {wanted}")
 
-            faults += [f"{name} has lost {file}" for place, file in self.own_files if place == name and file not in files]
+            faults += [f"{name} has lost {file}" for where, file in self.own_files if where == name and file not in files]
             changes = [line for line in self.do("git", "-C", name, "status", "--short").splitlines() if "own-" not in line]
             faults += [f"the checkout of {name} has not followed: {line}" for line in changes]
         return faults

@@ -63,6 +63,10 @@ export const capital = words => words.charAt(0).toUpperCase() + words.slice(1);
 export const changeSize = ({ files, added = 0, removed = 0 }) =>
   files ? `${count(files, 'file')}, +${added.toLocaleString('en')} −${removed.toLocaleString('en')}` : '';
 
+/** @param {TaskChange | undefined} change */
+export const repositoryCommits = change =>
+  change?.repositories?.map(({ name, commit }) => `${name} ${commit.slice(0, 7)}`).join(', ');
+
 /** @param {number} ms */
 export function span(ms) {
   const seconds = Math.round(ms / 1000);

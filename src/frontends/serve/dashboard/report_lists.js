@@ -4,7 +4,7 @@ import { commandLine } from './actions.js';
 import { presenceOf } from './agents.js';
 import { h } from './dom.js';
 import { markdown } from './markdown.js';
-import { block, capital, changeSize, group, href, more, sentence, taskLink, text, withCode } from './parts.js';
+import { block, capital, changeSize, group, href, more, repositoryCommits, sentence, taskLink, text, withCode } from './parts.js';
 import { partLinks, reviewInOrder } from './review.js';
 import { update } from './store.js';
 import { agents, board } from './workspace.js';
@@ -47,7 +47,8 @@ const advice = step => step && h('p.advice', {}, withCode(capital(step.label)), 
 
 /** @param {ReportedTask} task */
 function endedRow(task) {
-  const notes = [task.landed, task.change && changeSize(task.change), task.after_run && 'after the run'];
+  const landed = repositoryCommits(task.change) ?? task.landed;
+  const notes = [landed, task.change && changeSize(task.change), task.after_run && 'after the run'];
   return [
     h('div.report-row', {}, taskLink(task), h('p.holds', {}, partLinks(String(task.seq)))),
     task.summary && markdown(task.summary),

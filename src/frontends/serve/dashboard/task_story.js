@@ -1,7 +1,7 @@
 // How a task has ended, and a line for each of its attempts.
 
 import { h } from './dom.js';
-import { block, capital, changeSize, href, prose, sentence, span, taskLink, text } from './parts.js';
+import { block, capital, changeSize, href, prose, repositoryCommits, sentence, span, taskLink, text } from './parts.js';
 
 /** A task that waits out a usage limit may have many. */
 const ATTEMPTS_SHOWN = 10;
@@ -29,6 +29,7 @@ export function taskOutcome(task, inFull, pending) {
   const why = whyNotDone(task, pending);
   const reason = inFull ? task.reason : task.reason?.split(STEPS_FOR_AGENTS)[0].trimEnd();
   const size = task.change && changeSize(task.change);
+  const commits = repositoryCommits(task.change);
   return h(
     'div.calm',
     { id: 'story' },
@@ -38,6 +39,7 @@ export function taskOutcome(task, inFull, pending) {
       h('b', { class: task.state === 'failed' && 'bad' }, text(headline(task))),
       task.change?.undone_by && ['by', taskLink({ seq: task.change.undone_by })],
       size && h('a.link', { href: href({ task: String(task.seq), diff: '' }) }, size),
+      commits && h('span.soft', {}, text(commits)),
     ),
     why && h('p.why', {}, sentence(why)),
     reason && !why.includes(reason) && block(reason),

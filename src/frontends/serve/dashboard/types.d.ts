@@ -87,6 +87,7 @@ interface TaskChange extends ChangeSize {
   undone_by?: TaskId;
   undo_state?: string;
   ranges: { from: string; to: string }[];
+  repositories?: { name: string; commit: string }[];
 }
 interface Attempt {
   task: string;
