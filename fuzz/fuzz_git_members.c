@@ -8,7 +8,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n);
 
 static void check_names(const struct st_members *members)
 {
-    ST_EACH_MEMBER(m, members)
+    ST_EACH_MEMBER (m, members)
         ST_ASSERT(m->name[0] != '.' && strpbrk(m->name, "/\n ") == NULL);
 }
 

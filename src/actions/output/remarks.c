@@ -46,7 +46,8 @@ json_t *remark_repositories(strata *s, const char *task)
     for (struct st_str rest = remark_read(s, task, REMARK_REPOSITORIES); rest.n > 0;) {
         struct st_str commit = st_line_trim(st_take_until(&rest, ','));
         struct st_str name = st_take_until(&commit, ' ');
-        json_t *entry = json_pack("{s:s%,s:s%}", "name", name.p, name.n, "commit", commit.p, commit.n);
+        json_t *entry =
+            json_pack("{s:s%,s:s%}", "name", name.p, name.n, "commit", commit.p, commit.n);
         list = out_json_append(list != NULL ? list : json_array(), entry);
     }
     return list;

@@ -20,7 +20,8 @@ const struct param param_target = {
     .name = "land",
     .option = "--land",
     .placeholder = "BRANCH",
-    .help = "a task is done when its commit is on this branch, such as main or origin/main; for several repositories: lib:main,api:master",
+    .help = "a task is done when its commit is on this branch, such as main or origin/main; for "
+            "several repositories: lib:main,api:master",
     .type = PARAM_WORD,
 };
 const struct param param_check = {
@@ -504,13 +505,15 @@ static int check_repository(struct action_call *call, const char *target)
     char top[STRATA_PATH_SIZE];
     if (!landing_names_something(target) || !strata_work_tree(here, top))
         return STRATA_OK;
-    if (st_target_has_members(target) || is_in_repository(top) || is_in_repository(strata_state_dir(call->s)))
+    if (st_target_has_members(target) || is_in_repository(top) ||
+        is_in_repository(strata_state_dir(call->s)))
         return STRATA_OK;
 
     return action_refuse(
         call, STRATA_INVALID,
         "nothing was changed; name the repositories below it, as in `--land lib:main,api:master`, "
-        "or give one a workspace of its own with `strata init --new`. --check alone works without Git",
+        "or give one a workspace of its own with `strata init --new`. --check alone works without "
+        "Git",
         "--land needs a Git repository, and the workspace's folder %s is not in one",
         say_shown(top).text);
 }

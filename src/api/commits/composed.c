@@ -115,7 +115,7 @@ static enum st_code read_tips(struct st_git *g, struct st_composition *now)
     if (is_repository(now->folder) && read_ref(g, now->folder, "HEAD", head))
         memcpy(now->top, head, sizeof head);
 
-    ST_EACH_MEMBER(m, &now->members) {
+    ST_EACH_MEMBER (m, &now->members) {
         m->head[0] = '\0';
         if (!read_ref(g, st_path_in(now->folder, "%s", m->name).text,
                       st_path_in("refs/heads", "%s", m->branch).text, m->tip))
@@ -147,7 +147,7 @@ static enum st_code pin_tips(struct composed *c, const struct st_composition *no
     if (is_repository(now->folder) && st_git_has_commit(c->git, now->top))
         code = pin(c->git, now->folder, c->imported.top, now->top);
 
-    ST_EACH_MEMBER(m, &now->members) {
+    ST_EACH_MEMBER (m, &now->members) {
         const struct st_member *before =
             st_member_with_path(&c->imported.members, st_path_in(m->name, ".").text);
         if (code == ST_OK)
@@ -184,7 +184,7 @@ static void exempt_members(struct st_git *g, const struct st_composition *now,
 
     ST_AUTO(st_buf_release) struct st_buf rules = st_buf_new();
     st_buf_add_line(&rules, own);
-    ST_EACH_MEMBER(m, &now->members)
+    ST_EACH_MEMBER (m, &now->members)
         st_buf_printf(&rules, "!/%s/\n!/%s/**\n", m->name, m->name);
     st_buf_add_text(stream, "M 644 inline .gitignore\n");
     st_composed_add_data(stream, st_buf_str(&rules));
@@ -209,7 +209,7 @@ static enum st_code make_import(struct st_git *g, const struct st_composition *n
     struct st_git reader = st_git_like(g, g->cwd);
     enum st_code code = add_tree(&reader, now->top, "", &stream);
     exempt_members(&reader, now, &stream);
-    ST_EACH_MEMBER(m, &now->members)
+    ST_EACH_MEMBER (m, &now->members)
         if (code == ST_OK)
             code = add_tree(&reader, m->tip, m->name, &stream);
     st_git_release(&reader);
@@ -269,8 +269,8 @@ static enum st_code create(struct st_git *g, const char *root, const char *tip)
 
     const char *format =
         strlen(tip) == SHA1_DIGITS ? "--object-format=sha1" : "--object-format=sha256";
-    const char *const args[] = {"init", "--quiet", "--template=", "--initial-branch=none", format,
-                                NULL};
+    const char *const args[] = {"init", "--quiet", "--template=", "--initial-branch=none",
+                                format, NULL};
     if (!st_directory_make_above(hook.text, 0700))
         return st_fail(g->fault, ST_IO, "cannot make %.200s: %s", root, strerror(errno));
     if (st_git_must(g, &(struct st_git_call){.args = args}) != ST_OK ||
@@ -306,7 +306,7 @@ static enum st_code borrow_objects(struct composed *c, const struct st_compositi
     }
 
     add_alternate(now->folder, &lines);
-    ST_EACH_MEMBER(m, &now->members)
+    ST_EACH_MEMBER (m, &now->members)
         add_alternate(st_path_in(now->folder, "%s", m->name).text, &lines);
     return write_file(c, "objects/info/alternates", &lines);
 }

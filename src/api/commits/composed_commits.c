@@ -40,11 +40,16 @@ enum st_code st_composed_find_base(struct st_git *g, const char *revision,
 {
     /* Imports form a chain, so this order shows the newest one first. */
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    const char *const args[] = {"log",          "-1",
-                                "--topo-order", "--no-show-signature",
-                                "--no-mailmap", "--fixed-strings",
-                                ("--author=" ST_IMPORTER), "--format=Base: %H%n%B",
-                                revision,       "--",
+    const char *const args[] = {"log",
+                                "-1",
+                                "--topo-order",
+                                "--no-show-signature",
+                                "--no-mailmap",
+                                "--fixed-strings",
+                                ("--author=" ST_IMPORTER),
+                                "--format=Base: %H%n%B",
+                                revision,
+                                "--",
                                 NULL};
     enum st_code code = read_output(g, args, ST_STR(""), &text);
     if (code != ST_OK)
@@ -62,7 +67,7 @@ enum st_code st_composed_find_base(struct st_git *g, const char *revision,
 static void ask_for_trees(const struct st_members *members, struct st_str commit,
                           struct st_buf *names)
 {
-    ST_EACH_MEMBER(m, members)
+    ST_EACH_MEMBER (m, members)
         st_buf_printf(names, "%.*s:%s\n", (int)commit.n, commit.p, m->name);
 }
 
@@ -118,8 +123,17 @@ enum st_code st_composed_work_read(struct st_git *g, const char *base, const cha
     if (strcmp(base, head) == 0)
         return ST_OK;
 
-    const char *const args[] = {"log", "-z",  "--reverse", "--first-parent", "--no-show-signature",
-                                "--format=%H %P%n%B", head, "--not", base, "--", NULL};
+    const char *const args[] = {"log",
+                                "-z",
+                                "--reverse",
+                                "--first-parent",
+                                "--no-show-signature",
+                                "--format=%H %P%n%B",
+                                head,
+                                "--not",
+                                base,
+                                "--",
+                                NULL};
     enum st_code code = refuse_outside(g, base, head, work->members);
     if (code == ST_OK)
         code = read_output(g, args, ST_STR(""), &log);
@@ -212,10 +226,10 @@ enum st_code st_git_copy_objects(struct st_git *from, struct st_str revisions, s
     ST_AUTO(st_buf_release) struct st_buf pack = st_buf_new();
     struct st_git packer = st_git_like(from, from->cwd);
     packer.output_max = SIZE_MAX;
-    enum st_code code =
-        read_output(&packer, ST_GIT_ARGS("pack-objects", "--quiet", "--revs", "--stdout"),
-                    revisions, &pack);
+    enum st_code code = read_output(
+        &packer, ST_GIT_ARGS("pack-objects", "--quiet", "--revs", "--stdout"), revisions, &pack);
     if (code != ST_OK)
         return code;
-    return read_output(to, ST_GIT_ARGS("unpack-objects", "-q", "--strict"), st_buf_str(&pack), NULL);
+    return read_output(to, ST_GIT_ARGS("unpack-objects", "-q", "--strict"), st_buf_str(&pack),
+                       NULL);
 }

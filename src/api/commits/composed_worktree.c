@@ -12,7 +12,8 @@
 
 struct worktree {
     struct st_git *git;
-    char head[ST_OBJECT_ID_SIZE], merged[ST_OBJECT_ID_SIZE]; /* the outer HEAD, and MERGE_HEAD or "" */
+    char head[ST_OBJECT_ID_SIZE],
+        merged[ST_OBJECT_ID_SIZE]; /* the outer HEAD, and MERGE_HEAD or "" */
     /* From the note. */
     char base[ST_OBJECT_ID_SIZE];
     struct st_members members;
@@ -48,11 +49,13 @@ static enum st_code read_head(struct st_git *g, char id[ST_OBJECT_ID_SIZE])
 static enum st_code read_worktree(struct worktree *w)
 {
     enum st_code code = read_head(w->git, w->head);
-    (void)st_file_head(st_git_own_file(w->git->cwd, "MERGE_HEAD").text, w->merged, sizeof w->merged);
+    (void)st_file_head(st_git_own_file(w->git->cwd, "MERGE_HEAD").text, w->merged,
+                       sizeof w->merged);
     w->merged[strcspn(w->merged, "\n")] = '\0';
 
     char head[ST_OBJECT_ID_SIZE], merged[ST_OBJECT_ID_SIZE];
-    char *note = st_file_read(st_git_own_file(w->git->cwd, ST_MEMBERS_FILE).text, NOTE_SIZE_MAX, NULL);
+    char *note =
+        st_file_read(st_git_own_file(w->git->cwd, ST_MEMBERS_FILE).text, NOTE_SIZE_MAX, NULL);
     st_members_field(st_str_of(note), "Head: ", head, sizeof head);
     st_members_field(st_str_of(note), "Merged: ", merged, sizeof merged);
     st_members_field(st_str_of(note), "Base: ", w->base, sizeof w->base);
@@ -117,9 +120,16 @@ static enum st_code read_log(struct worktree *w, const struct st_member *m, stru
 
     char range[2 * ST_OBJECT_ID_SIZE + 4];
     (void)snprintf(range, sizeof range, "%s\n^%s\n", m->head, m->tip);
-    const char *const args[] = {
-        "log", "-z", "--reverse", "--first-parent", "--ancestry-path", "--no-show-signature", "--date=raw",
-        "--format=%T%nauthor %an <%ae> %ad%ncommitter %cn <%ce> %cd%n%B", "--stdin", NULL};
+    const char *const args[] = {"log",
+                                "-z",
+                                "--reverse",
+                                "--first-parent",
+                                "--ancestry-path",
+                                "--no-show-signature",
+                                "--date=raw",
+                                "--format=%T%nauthor %an <%ae> %ad%ncommitter %cn <%ce> %cd%n%B",
+                                "--stdin",
+                                NULL};
     enum st_code code =
         st_git_must(&inner, &(struct st_git_call){args, .input = st_str_of(range), .out = log});
     return code == ST_OK ? st_git_copy_objects(&inner, st_str_of(range), w->git) : code;
@@ -164,7 +174,7 @@ static void add_commit(const struct worktree *w, struct member_logs *logs, size_
 static enum st_code follow_members(struct worktree *w)
 {
     ST_AUTO(logs_release) struct member_logs logs = {0};
-    ST_EACH_MEMBER(m, &w->members) {
+    ST_EACH_MEMBER (m, &w->members) {
         struct st_buf *log = &logs.text[logs.count++];
         *log = st_buf_new();
         enum st_code code = read_log(w, m, log);
@@ -225,7 +235,7 @@ static enum st_code follow_outer(struct worktree *w, struct st_alignment alignme
     if (code == ST_OK)
         code = st_composed_work_read(w->git, w->base, is_merging ? w->base : w->head, &work);
 
-    ST_EACH_MEMBER(m, &w->members)
+    ST_EACH_MEMBER (m, &w->members)
         if (code == ST_OK)
             code = move_member(w, &work, m, alignment);
     return code;
@@ -236,7 +246,7 @@ static enum st_code follow_outer(struct worktree *w, struct st_alignment alignme
 /* Replaces the noted HEADs. A missing repository has no commits to follow. */
 static enum st_code read_member_heads(struct worktree *w, bool *has_moved, bool *is_missing)
 {
-    ST_EACH_MEMBER(m, &w->members) {
+    ST_EACH_MEMBER (m, &w->members) {
         struct st_git inner = git_of(w, m);
         char head[ST_OBJECT_ID_SIZE];
         if (!st_exists(st_path_in(inner.cwd, ".git").text)) {
@@ -295,7 +305,8 @@ static void add_detached_heads(const struct st_git *inner, struct st_buf *revisi
 /* The mark lists the commits of the references that the repository began with. */
 static void add_given_commits(const struct st_git *inner, struct st_buf *revisions)
 {
-    char *given = st_file_read(st_git_own_file(inner->cwd, ST_MEMBER_MARK).text, SIZE_MAX / 2, NULL);
+    char *given =
+        st_file_read(st_git_own_file(inner->cwd, ST_MEMBER_MARK).text, SIZE_MAX / 2, NULL);
     for (struct st_str rest = st_str_of(given); rest.n > 0;) {
         struct st_str line = st_take_until(&rest, '\n');
         st_buf_add_char(revisions, '^');
@@ -308,20 +319,22 @@ enum st_code st_composed_refuse_left_work(struct st_git *g)
 {
     struct worktree w = {.git = g};
     (void)st_members_of_worktree(g->cwd, &w.members);
-    ST_EACH_MEMBER(m, &w.members) {
+    ST_EACH_MEMBER (m, &w.members) {
         struct st_git inner = git_of(&w, m);
         ST_AUTO(st_buf_release) struct st_buf revisions = st_buf_new(), left = st_buf_new();
         st_buf_printf(&revisions, "refs/stash\n^HEAD\n^%s\n", m->tip);
         add_detached_heads(&inner, &revisions);
         add_given_commits(&inner, &revisions);
 
-        const char *const args[] = {"rev-list", "-1", "--ignore-missing", "--branches", "--stdin", NULL};
+        const char *const args[] = {"rev-list",   "-1",      "--ignore-missing",
+                                    "--branches", "--stdin", NULL};
         struct st_git_call call = {args, .input = st_buf_str(&revisions), .out = &left};
         if (st_git_must(&inner, &call) != ST_OK)
             return g->fault->code;
         if (left.n > 0)
             return st_fail(g->fault, ST_CONFLICT,
-                           "%s has a stash or a commit that its HEAD lacks: %.12s", m->name, left.p);
+                           "%s has a stash or a commit that its HEAD lacks: %.12s", m->name,
+                           left.p);
     }
     return ST_OK;
 }

@@ -28,7 +28,8 @@ bool st_composed_place(const strata *s, struct st_pathname *root)
 
 bool st_composed_is_used(const strata *s, struct st_pathname *root)
 {
-    return st_composed_place(s, root) && st_exists(st_path_in(root->text, ".git/" ST_COMPOSED_FILE).text);
+    return st_composed_place(s, root) &&
+           st_exists(st_path_in(root->text, ".git/" ST_COMPOSED_FILE).text);
 }
 
 bool st_landing_tree_open(const strata *s, struct st_git_tree *t)
@@ -69,8 +70,8 @@ static const char *fault_of_member(const char *folder, const struct st_member *m
         return "is a partial clone, and so lacks files";
     if (st_git_read(&git, &said, "ls-tree", tip) && said.n == 0)
         return "has no file yet; commit one";
-    if (st_git_ask(&git, NULL, "--no-literal-pathspecs", "grep", "-qE", "^[^#]*[[:space:]]filter=",
-                   tip, "--", ":(glob)**/.gitattributes"))
+    if (st_git_ask(&git, NULL, "--no-literal-pathspecs", "grep", "-qE",
+                   "^[^#]*[[:space:]]filter=", tip, "--", ":(glob)**/.gitattributes"))
         return "uses a filter, such as Git LFS or git-crypt";
 
     st_git_init_at(&git, ST_GIT_FOR_LANDING, folder, &fault);
@@ -83,7 +84,7 @@ static const char *fault_of_member(const char *folder, const struct st_member *m
 static int check_members(strata *s, const char *folder, const struct st_members *members)
 {
     size_t hash_size = 0;
-    ST_EACH_MEMBER(m, members) {
+    ST_EACH_MEMBER (m, members) {
         char tip[ST_OBJECT_ID_SIZE];
         const char *fault = fault_of_member(folder, m, tip);
         if (fault != NULL)
@@ -165,7 +166,8 @@ static int check_rules(strata *s, const strata_landing_change *change, struct st
     if (code == STRATA_OK && search.unfit != NULL)
         return refuse(s, search.unfit, "works only with one repository");
     if (code == STRATA_OK && st_remote_ledger_name(s) != NULL)
-        return refuse(s, "the workspace", "shares its ledger, and other machines could not finish a landing");
+        return refuse(s, "the workspace",
+                      "shares its ledger, and other machines could not finish a landing");
     return code;
 }
 
@@ -187,7 +189,8 @@ int st_composed_follow_rule(strata *s)
     char folder[STRATA_PATH_SIZE], state[ST_PATH_SIZE];
     struct st_pathname root;
     if (!st_composed_place(s, &root) || !strata_work_tree(s->dir, folder) ||
-        !st_real_path(s->log.dir, state) || st_exists(st_git_own_file(folder, ST_MEMBERS_FILE).text))
+        !st_real_path(s->log.dir, state) ||
+        st_exists(st_git_own_file(folder, ST_MEMBERS_FILE).text))
         return STRATA_OK;
 
     struct st_members members;
@@ -201,7 +204,8 @@ int st_composed_follow_rule(strata *s)
 
     struct st_fault fault;
     code = check_members(s, folder, &members);
-    if (code == STRATA_OK && st_composed_set_up(root.text, state, folder, &members, &fault) != ST_OK)
+    if (code == STRATA_OK &&
+        st_composed_set_up(root.text, state, folder, &members, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
     return code;
 }

@@ -40,7 +40,7 @@ static const char *fault_of_target(const char *target)
 
     struct st_members members;
     const char *fault = st_members_parse(target, &members);
-    ST_EACH_MEMBER(m, &members)
+    ST_EACH_MEMBER (m, &members)
         if (fault == NULL && !is_branch_name(m->branch))
             fault = "a branch has an invalid name";
     return fault;

@@ -63,7 +63,7 @@ static enum st_code read_worktree(struct st_git *g, struct st_git_changes_query 
     }
 
     enum st_code code = read_status(g, &query, pathspecs, members.count, out);
-    ST_EACH_MEMBER(m, &members)
+    ST_EACH_MEMBER (m, &members)
         if (code == ST_OK)
             code = read_member(g, query, m->name, out);
     return code;

@@ -43,9 +43,10 @@ static const char *parse_member(struct st_str item, struct st_members *members)
     if (!copy_word(name, m->name, sizeof m->name) || !copy_word(item, m->branch, sizeof m->branch))
         return "each repository needs its folder and its branch, as in lib:main,api:master";
     if (!is_folder_name(m->name))
-        return "each repository must lie directly below the workspace's folder, and have a plain name";
+        return "each repository must lie directly below the workspace's folder, and have a plain "
+               "name";
 
-    ST_EACH_MEMBER(earlier, members)
+    ST_EACH_MEMBER (earlier, members)
         if (strcmp(earlier->name, m->name) == 0)
             return "it names a repository twice";
     members->count++;
@@ -92,7 +93,7 @@ bool st_members_read(struct st_str text, struct st_members *out)
 
 void st_members_write(const struct st_members *members, struct st_buf *out)
 {
-    ST_EACH_MEMBER(m, members)
+    ST_EACH_MEMBER (m, members)
         st_buf_printf(out, MEMBER_KEY "%s %s %s %s\n", m->name, m->branch,
                       m->tip[0] != '\0' ? m->tip : "-", m->head[0] != '\0' ? m->head : "-");
 }
@@ -119,7 +120,7 @@ bool st_members_of_worktree(const char *tree, struct st_members *out)
 
 const struct st_member *st_member_with_path(const struct st_members *members, const char *path)
 {
-    ST_EACH_MEMBER(m, members) {
+    ST_EACH_MEMBER (m, members) {
         struct st_str rest = st_str_of(path);
         if (st_take_text(&rest, m->name) && st_take_text(&rest, "/"))
             return m;

@@ -1,6 +1,6 @@
 /* land_attempt.c - carries out the steps of one attempt (land_steps.h), with Git and the library. */
-#include "api/internal/merge_queue.h"
 #include "actions/output/range_output.h"
+#include "api/internal/merge_queue.h"
 #include "base/git/git_members.h"
 #include "runner/merge_queue/land_members.h"
 #include "runner/merge_queue/lander.h"
@@ -151,7 +151,8 @@ static struct land_step_event read_target(struct land_job *job)
         finished = land_members_finish(job->lander->host, job->git, job->scratch);
     if (finished == LAND_MOVE_OVERTAKEN)
         return hindered(LAND_AGAIN);
-    if (finished != LAND_MOVED || !land_night_read(job->lander, job->task->rule.target, &job->target))
+    if (finished != LAND_MOVED ||
+        !land_night_read(job->lander, job->task->rule.target, &job->target))
         return hindered(LAND_TROUBLE);
     land_point("land:read");
 
@@ -535,7 +536,8 @@ static struct landing_event event_of_end(struct land_job *job, enum landing_reas
     event.commit = job->landed;
     json_auto_t *parts = remark_repositories(job->lander->host->s, job->task->id);
     if (st_target_has_members(name) && parts != NULL)
-        event.explanation = land_format(job->git, "landed as %s", out_repository_commits(parts).text);
+        event.explanation =
+            land_format(job->git, "landed as %s", out_repository_commits(parts).text);
     else if (reason == LANDING_WAS_PRESENT)
         event.explanation = land_format(job->git, "is on %s as %.12s already", name, job->landed);
     else

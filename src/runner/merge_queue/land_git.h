@@ -16,7 +16,7 @@ struct land_hash {
 };
 
 struct land_git {
-    const char *root;        /* the work tree in which `land` was started, or the composed repository */
+    const char *root; /* the work tree in which `land` was started, or the composed repository */
     const char *trees_dir;   /* of the tasks; NULL: unknown */
     const char *common;      /* Git's directory that all work trees share; NULL: no repository */
     int guard_fd;            /* if above 0, local calls keep it open until they have ended */

@@ -59,7 +59,7 @@ static enum land_moved open_parts(struct move *v, const char *work_dir)
         return LAND_MOVE_TROUBLE;
     }
 
-    ST_EACH_MEMBER(m, &v->journal.members) {
+    ST_EACH_MEMBER (m, &v->journal.members) {
         struct part *p = &v->parts[v->open_count++];
         land_git_open_beside(&p->git, v->git,
                              land_format(v->git, "%s/%s", composition.folder, m->name));
@@ -72,9 +72,9 @@ static enum land_moved open_parts(struct move *v, const char *work_dir)
         if (work_dir != NULL)
             p->target.work_dir = land_format(v->git, "%s/%s", work_dir, m->name);
 
-        bool is_read = p->git.common != NULL &&
-                       (st_git_ref_read(p->git.common, branch, p->target.tip.text) ||
-                        land_resolve(&p->git, p->git.root, branch, &p->target.tip));
+        bool is_read =
+            p->git.common != NULL && (st_git_ref_read(p->git.common, branch, p->target.tip.text) ||
+                                      land_resolve(&p->git, p->git.root, branch, &p->target.tip));
         if (!is_read)
             return fail_in(v, m, LAND_MOVE_TROUBLE);
     }
@@ -107,7 +107,7 @@ static bool is_waiting(struct move *v, const struct st_member *m)
 
 static enum land_moved look_for_obstacles(struct move *v)
 {
-    ST_EACH_MEMBER(m, &v->journal.members) {
+    ST_EACH_MEMBER (m, &v->journal.members) {
         struct part *p = part_of(v, m);
         enum land_moved way = is_waiting(v, m)
                                   ? land_target_look(&p->git, &p->scratch, &p->target, m->head)
@@ -122,7 +122,7 @@ static enum land_moved look_for_obstacles(struct move *v)
 static const char *landed_parts(struct move *v, int digit_count)
 {
     const char *text = "";
-    ST_EACH_MEMBER(m, &v->journal.members)
+    ST_EACH_MEMBER (m, &v->journal.members)
         if (part_of(v, m)->has_landed)
             text = land_format(v->git, "%s%s%s %.*s", text, text[0] != '\0' ? ", " : "", m->name,
                                digit_count, m->head);
@@ -131,7 +131,7 @@ static const char *landed_parts(struct move *v, int digit_count)
 
 static enum land_moved move_parts(struct move *v)
 {
-    ST_EACH_MEMBER(m, &v->journal.members) {
+    ST_EACH_MEMBER (m, &v->journal.members) {
         struct part *p = part_of(v, m);
         if (!is_waiting(v, m))
             continue;
@@ -145,7 +145,8 @@ static enum land_moved move_parts(struct move *v)
 
     remark_write(v->host->s, v->journal.task, REMARK_REPOSITORIES,
                  landed_parts(v, ST_OBJECT_ID_SIZE));
-    return st_composed_move_end(land_root(v->git), &v->journal, true) == ST_OK ? LAND_MOVED : fail(v);
+    return st_composed_move_end(land_root(v->git), &v->journal, true) == ST_OK ? LAND_MOVED
+                                                                               : fail(v);
 }
 
 static bool split_part(struct move *v, const struct st_composed_work *work, struct st_member *m)
@@ -174,10 +175,10 @@ static enum land_moved split(struct move *v)
         return fail(v);
 
     /* The check has run on the combination, so even an unchanged member must not have moved. */
-    ST_EACH_MEMBER(m, &j->members)
+    ST_EACH_MEMBER (m, &j->members)
         if (!is_at_tip(v, m))
             return LAND_MOVE_OVERTAKEN;
-    ST_EACH_MEMBER(m, &j->members)
+    ST_EACH_MEMBER (m, &j->members)
         if (!split_part(v, &work, m))
             return fail_in(v, m, LAND_MOVE_TROUBLE);
     return LAND_MOVED;
@@ -238,7 +239,8 @@ static bool rebase_part(struct part *p, struct st_member *m)
     char tree[ST_OBJECT_ID_SIZE];
     enum st_applied applied = apply_part(p, m, tree);
     if (applied == ST_APPLIED_CONFLICT)
-        return land_trouble(g, "it conflicts with your commits; run `git merge %.12s` there", m->head);
+        return land_trouble(g, "it conflicts with your commits; run `git merge %.12s` there",
+                            m->head);
     if (applied != ST_APPLIED_TREE ||
         !st_git_do(land_root(g), "log", "--reverse", "--format=%B", m->head, "--not", m->tip, "--"))
         return land_git_failed(g);
@@ -252,7 +254,7 @@ static bool rebase_part(struct part *p, struct st_member *m)
 static enum land_moved finish(struct move *v)
 {
     bool is_rebased = false;
-    ST_EACH_MEMBER(m, &v->journal.members) {
+    ST_EACH_MEMBER (m, &v->journal.members) {
         if (!is_waiting(v, m) || is_at_tip(v, m))
             continue;
         if (!rebase_part(part_of(v, m), m))
@@ -280,7 +282,7 @@ enum land_moved land_members_finish(struct host *h, struct land_git *g,
     if (open_parts(&v, NULL) != LAND_MOVED)
         return LAND_MOVE_TROUBLE;
 
-    ST_EACH_MEMBER(m, &v.journal.members) {
+    ST_EACH_MEMBER (m, &v.journal.members) {
         struct part *p = part_of(&v, m);
         land_git_find_user(&p->git);
         p->has_landed = has_part(&v, m);
@@ -291,7 +293,8 @@ enum land_moved land_members_finish(struct host *h, struct land_git *g,
     /* Then the task simply starts again. */
     const char *landed = landed_parts(&v, 12);
     if (landed[0] == '\0')
-        return st_composed_move_end(land_root(g), &v.journal, false) == ST_OK ? LAND_MOVED : fail(&v);
+        return st_composed_move_end(land_root(g), &v.journal, false) == ST_OK ? LAND_MOVED
+                                                                              : fail(&v);
 
     enum land_moved finished = finish(&v);
     if (finished != LAND_MOVED)

@@ -118,7 +118,8 @@ enum land_moved land_target_look(struct land_git *g, const struct land_scratch *
 
     land_checkout_clear_locks(g, scratch, target, tree);
     const char *locks[] = {land_format(g, "%s/%s.lock", g->common, target->branch),
-                           tree != NULL ? land_format(g, "%s/index.lock", land_git_dir(g, tree)) : ""};
+                           tree != NULL ? land_format(g, "%s/index.lock", land_git_dir(g, tree))
+                                        : ""};
     for (size_t i = 0; i < sizeof locks / sizeof *locks; i++) {
         if (st_exists(locks[i])) {
             land_trouble(g, "Git's lock %s exists", locks[i]);

@@ -211,7 +211,8 @@ static void remove_pins(const char *repository)
 {
     ST_AUTO(tree_caller_release) struct tree_caller caller = {};
     if (!st_exists(st_path_in(repository, ".git").text) ||
-        !st_git_do(tree_git_in(&caller, repository), "for-each-ref", "--format=delete %(refname)", ST_COMPOSED_PINS))
+        !st_git_do(tree_git_in(&caller, repository), "for-each-ref", "--format=delete %(refname)",
+                   ST_COMPOSED_PINS))
         return;
 
     caller.input = st_buf_str(&caller.out);
@@ -227,7 +228,7 @@ static void judge_composed(struct leftover_walk *w, const char *root)
         return;
 
     remove_pins(composition.folder);
-    ST_EACH_MEMBER(m, &composition.members)
+    ST_EACH_MEMBER (m, &composition.members)
         remove_pins(st_path_in(composition.folder, "%s", m->name).text);
 }
 

@@ -71,18 +71,20 @@ static struct unseen_work unseen_in_members(struct host *h, struct own_tree *t)
         return unseen;
 
     json_auto_t *ahead = json_object(), *edited = json_object();
-    ST_EACH_MEMBER(m, &composition.members) {
+    ST_EACH_MEMBER (m, &composition.members) {
         struct st_pathname dir = st_path_in(composition.folder, "%s", m->name);
         if (st_git_is_unmerged(tree_git_in(&t->caller, dir.text), "HEAD", m->tip))
             tree_name_set_add(ahead, m->name);
-        if (st_git_do(tree_git_in(&t->caller, dir.text), "--no-optional-locks", "status", "--porcelain") &&
+        if (st_git_do(tree_git_in(&t->caller, dir.text), "--no-optional-locks", "status",
+                      "--porcelain") &&
             t->caller.out.n > 0)
             tree_name_set_add(edited, m->name);
     }
 
     if (json_object_size(ahead) > 0)
-        unseen.commits = host_format(h, "agents start from %s, which lacks commits of your branch in %s",
-                                     t->target, tree_name_set_text(h, ahead));
+        unseen.commits =
+            host_format(h, "agents start from %s, which lacks commits of your branch in %s",
+                        t->target, tree_name_set_text(h, ahead));
     if (json_object_size(edited) > 0)
         unseen.files = host_format(h, "agents do not see what you have not committed in %s",
                                    tree_name_set_text(h, edited));

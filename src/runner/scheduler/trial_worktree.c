@@ -452,7 +452,8 @@ static bool commit(struct trial_tree *t, const char *path, const char *message)
 }
 
 /* `where` begins the text of each point. */
-static void try_hooks_in(struct trial_tree *t, const char *tree, const char *root, const char *where)
+static void try_hooks_in(struct trial_tree *t, const char *tree, const char *root,
+                         const char *where)
 {
     struct host *h = t->h;
     struct commit_hooks hooks = find_hooks(t, tree, root);
@@ -460,8 +461,8 @@ static void try_hooks_in(struct trial_tree *t, const char *tree, const char *roo
         struct trial_point lack = {
             .name = "hooks",
             .result = TRIAL_WARNING,
-            .text = host_format(h, "%shooks of your worktree will not run in a task's worktree: %s", where,
-                                hooks.missing),
+            .text = host_format(h, "%shooks of your worktree will not run in a task's worktree: %s",
+                                where, hooks.missing),
             .remedy = "commit them, or let the setup install them"};
         trial_tell(t->trial, lack);
     }
@@ -471,12 +472,12 @@ static void try_hooks_in(struct trial_tree *t, const char *tree, const char *roo
     struct trial_point point = {.name = "hooks"};
     if (commit(t, tree, message)) {
         const char *running = hooks.running[0] != '\0' ? hooks.running : "no hook";
-        point.text =
-            host_format(h, "%s%s will run; Git accepts the message \"%s\"", where, running, subject.text);
+        point.text = host_format(h, "%s%s will run; Git accepts the message \"%s\"", where, running,
+                                 subject.text);
     } else {
         point.result = TRIAL_FAILED;
-        point.text = host_format(h, "%sa commit with the message \"%s\" fails in a fresh worktree", where,
-                                 subject.text);
+        point.text = host_format(h, "%sa commit with the message \"%s\" fails in a fresh worktree",
+                                 where, subject.text);
         point.output = trial_last_lines(t->trial, st_str_of(t->tree->caller.error));
         point.remedy = with_wrapper_hint(
             t, "if a hook refuses the message: `strata rules --message 'feat: {{subject}}'`. "
@@ -494,7 +495,7 @@ static void try_hooks(struct trial_tree *t)
         return;
     }
 
-    ST_EACH_MEMBER(m, &composition.members)
+    ST_EACH_MEMBER (m, &composition.members)
         try_hooks_in(t, st_path_in(tree, "%s", m->name).text,
                      st_path_in(composition.folder, "%s", m->name).text,
                      host_format(t->h, "in %s, ", m->name));

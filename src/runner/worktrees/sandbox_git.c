@@ -14,7 +14,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#define SHA1_DIGITS 40
+#define SHA1_DIGITS   40
 #define MEMBER_BRANCH "strata-task"
 
 struct repositories {
@@ -177,7 +177,8 @@ void sandbox_prefetch(const struct confinement *c, const char *commit)
 static bool list_references(const struct confinement *c)
 {
     return st_git_do(tree_git_in(c->caller, c->root), "for-each-ref",
-                     "--format=%(objectname) %(refname)", "refs/heads", "refs/remotes", "refs/tags");
+                     "--format=%(objectname) %(refname)", "refs/heads", "refs/remotes",
+                     "refs/tags");
 }
 
 /* c->caller->out has the references. */
@@ -230,7 +231,8 @@ bool tree_member_repository_make(const struct confinement *c, const struct st_me
     char common[ST_PATH_SIZE];
     struct repositories r = {.ours = st_path_in(c->tree, ".git.new")};
     st_tree_remove(r.ours.text);
-    bool is_made = find_theirs(c, &r) && st_git_own_dir(outer, own) && st_git_common_dir(own, common) &&
+    bool is_made = find_theirs(c, &r) && st_git_own_dir(outer, own) &&
+                   st_git_common_dir(own, common) &&
                    put_all(c, &r, st_buf_str(&settings), "refs/heads/" MEMBER_BRANCH, m->tip) &&
                    put_line(&r, st_path_in("refs/heads", "%s", m->branch).text, "", m->tip) &&
                    put(&r, ST_MEMBER_MARK, st_buf_str(&caller->out)) &&

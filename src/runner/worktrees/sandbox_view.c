@@ -421,7 +421,7 @@ static bool add_members(const struct confinement *c, struct confined_view *view)
 
     if (st_exists(st_path_in(composition.folder, ".git").text))
         add_of_project(view, st_path_in(composition.folder, ".git").text);
-    ST_EACH_MEMBER(m, &composition.members) {
+    ST_EACH_MEMBER (m, &composition.members) {
         ST_AUTO(st_buf_release) struct st_buf settings = st_buf_new();
         struct st_pathname root = st_path_in(composition.folder, "%s", m->name);
         struct confinement of_member = {.caller = c->caller, .root = root.text};

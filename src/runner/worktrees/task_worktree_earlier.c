@@ -47,7 +47,7 @@ static bool commit_unverified(struct own_tree *t, const char *message)
         return st_git_do(task_git(t), "commit", "--quiet", "--no-verify", "-m", message);
 
     /* A member with nothing staged fails, and the caller looks at what is left. */
-    ST_EACH_MEMBER(m, &members)
+    ST_EACH_MEMBER (m, &members)
         (void)st_git_do(task_member_git(t, m), "commit", "--quiet", "--no-verify", "-m", message);
     return true;
 }
@@ -72,8 +72,8 @@ enum tree_edits task_tree_commit_edits(struct own_tree *t)
         return TREE_EDITS_COMMITTED;
 
     /* A hook may well refuse unfinished work. The files are staged by then. */
-    bool is_committed = !task_tree_is_merging(t) && commit_unverified(t, message.p) &&
-                        task_tree_is_committed(t);
+    bool is_committed =
+        !task_tree_is_merging(t) && commit_unverified(t, message.p) && task_tree_is_committed(t);
     return is_committed ? TREE_EDITS_UNVERIFIED : TREE_EDITS_STAY;
 }
 

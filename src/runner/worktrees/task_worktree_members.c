@@ -31,7 +31,7 @@ void task_tree_name_members(struct own_tree *t, struct st_buf *advice)
         return;
 
     st_buf_add_text(advice, "Each of these folders is a Git repository of its own:");
-    ST_EACH_MEMBER(m, &members)
+    ST_EACH_MEMBER (m, &members)
         st_buf_printf(advice, " %s/", m->name);
     st_buf_add_text(advice, ". Run Git inside them. Your changes land in all of them together, and "
                             "a change outside them cannot land.\n\n");

@@ -15,7 +15,8 @@
 static bool is_submodule(struct own_tree *t, const char *path)
 {
     struct st_members members;
-    const struct st_member *m = task_tree_members(t, &members) ? st_member_with_path(&members, path) : NULL;
+    const struct st_member *m =
+        task_tree_members(t, &members) ? st_member_with_path(&members, path) : NULL;
     return st_git_do(task_member_git(t, m), "--literal-pathspecs", "submodule", "status", "--",
                      m != NULL ? path + strlen(m->name) + 1 : path);
 }

@@ -230,13 +230,14 @@ static bool may_have_commit_hooks(struct own_tree *t, const struct st_member *m)
     if (m != NULL)
         hooks = st_path_in(t->path.text, "%s/.git/hooks", m->name);
     return env->list(env->ctx, hooks.text, is_hook, NULL) != 0 ||
-           st_git_ask(task_member_git(t, m), NULL, "config", "--get-regexp", "^(core\\.hookspath|hook\\.)");
+           st_git_ask(task_member_git(t, m), NULL, "config", "--get-regexp",
+                      "^(core\\.hookspath|hook\\.)");
 }
 
 /* A hook may format files. Some hooks then refuse the commit, and others let it pass without their
  * changes. So we commit again for as long as a hook changes something. */
 static bool commit_changes(struct own_tree *t, const struct st_member *m, const char *message,
- const char *author_option)
+                           const char *author_option)
 {
     char tried[HASH_LINE_SIZE] = "";
     char refusal[TREE_ERROR_SIZE] = "";
@@ -256,9 +257,9 @@ static bool commit_changes(struct own_tree *t, const struct st_member *m, const 
 
         memcpy(tried, staged, sizeof tried);
         t->caller.input = st_str_of(message);
-        bool is_made =
-            st_git_do(task_member_git(t, m), "commit", "--quiet", "--allow-empty", "--cleanup=whitespace",
-                      "--file=-", author_option, has_committed ? "--amend" : NULL);
+        bool is_made = st_git_do(task_member_git(t, m), "commit", "--quiet", "--allow-empty",
+                                 "--cleanup=whitespace", "--file=-", author_option,
+                                 has_committed ? "--amend" : NULL);
         if (t->caller.runner.status < 0)
             return false;
 
@@ -285,8 +286,9 @@ static bool commit_everywhere(struct own_tree *t, const char *message)
     if (changes.outside[0] != '\0')
         return tree_call_fail(&t->caller, ST_OUTSIDE_MEMBERS, changes.outside);
 
-    ST_EACH_MEMBER(m, &changes.members)
-        if (changes.is_changed[m - changes.members.list] && !commit_changes(t, m, message, USUAL_AUTHOR))
+    ST_EACH_MEMBER (m, &changes.members)
+        if (changes.is_changed[m - changes.members.list] &&
+            !commit_changes(t, m, message, USUAL_AUTHOR))
             return false;
     return task_tree_align(t, ST_MEMBERS_LEAD);
 }
@@ -318,15 +320,17 @@ static void add_message(struct st_buf *all, const char *own, struct st_str messa
 }
 
 /* As with a squash, the commit gets the author of the last commit, and the messages of all. */
-static bool squash(struct own_tree *t, const struct st_member *m, const char *start, const char *message)
+static bool squash(struct own_tree *t, const struct st_member *m, const char *start,
+                   const char *message)
 {
-    if (!st_git_do(task_member_git(t, m), "log", "-1", "--no-show-signature", "--format=--author=%an <%ae>"))
+    if (!st_git_do(task_member_git(t, m), "log", "-1", "--no-show-signature",
+                   "--format=--author=%an <%ae>"))
         return false;
     const char *line = t->caller.out.p;
     const char *author = host_format(t->h, "%.*s", (int)strcspn(line, "\n"), line);
 
-    if (!st_git_do(task_member_git(t, m), "log", "-z", "--reverse", "--no-merges", "--no-show-signature",
-                   "--format=%B", "HEAD", "--not", start, "--"))
+    if (!st_git_do(task_member_git(t, m), "log", "-z", "--reverse", "--no-merges",
+                   "--no-show-signature", "--format=%B", "HEAD", "--not", start, "--"))
         return false;
 
     ST_AUTO(st_buf_release) struct st_buf all = st_buf_new();
@@ -351,7 +355,7 @@ static bool make_one_commit(struct own_tree *t, const char *start, const char *m
     if (!task_tree_members(t, &members))
         return squash(t, NULL, start, message);
 
-    ST_EACH_MEMBER(m, &members)
+    ST_EACH_MEMBER (m, &members)
         if (strcmp(m->head, m->tip) != 0 && !squash(t, m, m->tip, message))
             return false;
     return task_tree_align(t, ST_MEMBERS_LEAD);

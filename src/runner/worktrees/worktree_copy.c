@@ -131,7 +131,7 @@ static const struct tree_preparation *narrow(struct member_files *files,
 static bool list_included_of_members(const struct tree_preparation *p,
                                      const struct st_composition *composition, struct st_buf *names)
 {
-    ST_EACH_MEMBER(m, &composition->members) {
+    ST_EACH_MEMBER (m, &composition->members) {
         struct member_files files;
         ST_AUTO(st_buf_release) struct st_buf own = st_buf_new();
         if (!list_included_of(narrow(&files, p, composition->folder, m), "", &own))
@@ -220,7 +220,7 @@ bool tree_copy_hooks(const struct tree_preparation *p, bool *copied)
     if (!st_composed_read(p->root, &composition))
         return copy_hooks(p, copied);
 
-    ST_EACH_MEMBER(m, &composition.members) {
+    ST_EACH_MEMBER (m, &composition.members) {
         struct member_files files;
         if (!copy_hooks(narrow(&files, p, composition.folder, m), copied))
             return false;

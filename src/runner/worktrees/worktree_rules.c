@@ -51,7 +51,8 @@ bool task_trees_find(struct host *h, struct task_trees *trees)
 
     struct st_pathname composed;
     bool is_composed = st_composed_is_used(h->s, &composed);
-    (void)snprintf(trees->root, sizeof trees->root, "%.4095s", is_composed ? composed.text : trees->folder);
+    (void)snprintf(trees->root, sizeof trees->root, "%.4095s",
+                   is_composed ? composed.text : trees->folder);
     return st_real_path(strata_state_dir(h->s), state) &&
            task_trees_dir_of(h->s, state, &trees->dir);
 }

@@ -18,8 +18,9 @@
 /* --- worktree_rules.c ----------------------------------------------------------------------------- */
 
 struct task_trees {
-    char folder[STRATA_PATH_SIZE]; /* the person's work tree, or the folder above their repositories */
-    char root[STRATA_PATH_SIZE];   /* the same, or else the composed repository */
+    char folder
+        [STRATA_PATH_SIZE]; /* the person's work tree, or the folder above their repositories */
+    char root[STRATA_PATH_SIZE]; /* the same, or else the composed repository */
     struct st_pathname dir;      /* has all of Strata's trees for this workspace */
 };
 

@@ -20,7 +20,8 @@ static void test_lists_as_people_type_them(void **state)
         ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
         assert_null(st_members_parse(targets[i], &members));
         st_members_write(&members, &text);
-        assert_string_equal(st_buf_text(&text), "Member: lib main - -\nMember: api release/2 - -\n");
+        assert_string_equal(st_buf_text(&text),
+                            "Member: lib main - -\nMember: api release/2 - -\n");
     }
 }
 

@@ -35,7 +35,7 @@ setup() {
     has "$(strata show 1)" "$commits"
     has "$(strata report)" "$commits"
     try 0 show 1 --json
-    same "$(json '.data.change.repositories[1] | .name + " " + .commit')" "api $(git -C api rev-parse HEAD)"
+    json --arg commit "$(git -C api rev-parse HEAD)" '.data.change.repositories[1] == {name: "api", commit: $commit}'
     same "$(strata diff 1 | grep '^+++' | xargs)" "+++ b/api/needs +++ b/lib/version"
 
     person 0 undo 1 --drop --land

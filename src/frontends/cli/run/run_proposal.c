@@ -472,7 +472,8 @@ static const char *find_members(struct cli *c, const char *root)
     return count > 1 || !st_exists(st_path_in(root, ".git").text) ? list : NULL;
 }
 
-static const char *with_command(struct cli *c, const char *all, const char *folder, const char *command)
+static const char *with_command(struct cli *c, const char *all, const char *folder,
+                                const char *command)
 {
     if (command == NULL)
         return all;
@@ -481,14 +482,15 @@ static const char *with_command(struct cli *c, const char *all, const char *fold
 }
 
 /* A pattern with a slash before its end is relative to the top. */
-static const char *with_guards(struct cli *c, const char *all, const char *folder, const char *patterns)
+static const char *with_guards(struct cli *c, const char *all, const char *folder,
+                               const char *patterns)
 {
     for (struct st_str rest = st_str_of(patterns); rest.n > 0;) {
         struct st_str pattern = st_take_until(&rest, '\n');
         bool is_anchored = pattern.n > 0 && memchr(pattern.p, '/', pattern.n - 1) != NULL;
         (void)st_take_text(&pattern, "/");
-        const char *line = cli_format(c, "%s%s%.*s", is_anchored ? folder : "", is_anchored ? "/" : "",
-                                      (int)pattern.n, pattern.p);
+        const char *line = cli_format(c, "%s%s%.*s", is_anchored ? folder : "",
+                                      is_anchored ? "/" : "", (int)pattern.n, pattern.p);
         if (!st_text_lists(st_str_of(all), '\n', st_str_of(line)))
             all = cli_format(c, "%s%s%s", all, all[0] != '\0' ? "\n" : "", line);
     }
@@ -500,7 +502,7 @@ static void read_members(struct cli *c, const char *root, strata_landing_change 
     struct st_members members;
     (void)st_members_parse(rule->target, &members);
     rule->guard = "";
-    ST_EACH_MEMBER(m, &members) {
+    ST_EACH_MEMBER (m, &members) {
         strata_landing_change own = {0};
         struct codebase project = {c, .root = cli_format(c, "%s/%s", root, m->name), .folder = ""};
         read_project(&project, &own);
