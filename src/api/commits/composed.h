@@ -3,7 +3,7 @@
  *
  * Tasks branch from it, and merge, are checked and are undone there, as in any repository. It has no checkout, and
  * borrows the members' objects. Its target branch only moves forward, and always ends with an *import*: a commit whose
- * message lists the members' tips, and whose folders have their files. See docs/internals/composed-design.md.
+ * message lists the members' tips, and whose folders have their files. See docs/internals/landing-design.md.
  *
  * `g` runs in the composed repository or in one of its worktrees. After a failure, g->fault says why.
  */

@@ -3,7 +3,6 @@
 
 #include "api/commits/composed.h"
 #include "api/internal/front_rules.h"
-#include "api/internal/remote_ledger.h"
 #include "api/landing/landing_hand_in.h"
 #include "api/landing/landing_rule_parts.h"
 #include "base/git/git_layout.h"
@@ -165,7 +164,7 @@ static int check_rules(strata *s, const strata_landing_change *change, struct st
     code = strata_landing_settings_each(s, note_rule, &search);
     if (code == STRATA_OK && search.unfit != NULL)
         return refuse(s, search.unfit, "works only with one repository");
-    if (code == STRATA_OK && st_remote_ledger_name(s) != NULL)
+    if (code == STRATA_OK && strata_ledger_is_shared(s))
         return refuse(s, "the workspace",
                       "shares its ledger, and other machines could not finish a landing");
     return code;

@@ -90,7 +90,7 @@ setup() {
     git -C lib gc -q --prune=now
     add_tasks 1
     night 0
-    same "$(ls lib | xargs)" "file-2 version"
+    same "$(cd lib && echo *)" "file-2 version"
     has "$(strata diff 1)" "+++ b/lib/file-1"
 }
 

@@ -23,7 +23,7 @@ has_real_git() { # has_real_git [OPTION OF THE RULE...]
         if [ $STRATA_TASK = 1 ]; then git log --format=%s >log; echo x >junk.tmp; exit; fi
         echo 2 >two; git add two; git commit -qm Draft; git commit -q --amend -m "Own words"; "$STRATA" done 2'
     same "$(subjects api), $(subjects lib)" "Own words|task 1|Begin, Begin"
-    same "$(ls api | xargs)" "hooked log needs two"
+    same "$(cd api && echo *)" "hooked log needs two"
     same "$(cat api/log)" Begin
     grep -qx log api/hooked
 }
@@ -114,7 +114,7 @@ run_with_script() {
     agent 'cd api; if [ $N = 1 ]; then git checkout -q HEAD~; echo work >work; else cat >$TOP/prompt; git checkout -q -; fi'
     night 0 --retry-in 1s
     has "$(cat "$TOP/prompt")" "HEAD of api lacks"
-    same "$(ls api | xargs)" "fix needs work"
+    same "$(cd api && echo *)" "fix needs work"
 }
 
 @test "--try commits in each repository, and clean removes a given-up worktree" {

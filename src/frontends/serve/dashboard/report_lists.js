@@ -4,7 +4,19 @@ import { commandLine } from './actions.js';
 import { presenceOf } from './agents.js';
 import { h } from './dom.js';
 import { markdown } from './markdown.js';
-import { block, capital, changeSize, group, href, more, repositoryCommits, sentence, taskLink, text, withCode } from './parts.js';
+import {
+  block,
+  capital,
+  changeSize,
+  group,
+  href,
+  more,
+  repositoryCommits,
+  sentence,
+  taskLink,
+  text,
+  withCode,
+} from './parts.js';
 import { partLinks, reviewInOrder } from './review.js';
 import { update } from './store.js';
 import { agents, board } from './workspace.js';
