@@ -115,7 +115,7 @@ static bool read_edit(const struct own_tree *t, const char *path, int64_t ready_
         return false;
 
     ST_AUTO(st_buf_release) struct st_buf original = st_buf_new();
-    (void)st_file_get(st_path_in(t->trees->root, "%s", path).text, ST_FILE_SIZE_MAX, &original,
+    (void)st_file_get(st_path_in(t->trees->folder, "%s", path).text, ST_FILE_SIZE_MAX, &original,
                       NULL, &fault);
     return strlen(st_buf_text(text)) == text->n &&
            !st_str_equal(st_buf_str(text), st_buf_str(&original));

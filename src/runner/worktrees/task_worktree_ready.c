@@ -178,7 +178,7 @@ bool task_tree_write_ready(struct own_tree *t, const struct earlier_files *earli
     if (!add_ignored(t, earlier, &list) || !add_included(t, earlier, included, &list))
         return false;
 
-    st_git_list_private_lines(t->trees->root, included, &list);
+    st_git_list_private_lines(t->trees->folder, included, &list);
     add_check_output(t, &list);
     out_need_memory(!list.failed);
     return task_tree_set(t, ST_TREE_READY, st_buf_str(&list));
