@@ -75,8 +75,8 @@ static enum st_code write_note(const struct worktree *w)
     st_members_write(&w->members, &note);
     if (note.failed)
         return st_fail(w->git->fault, ST_NO_MEMORY, "out of memory");
-    return st_file_put(st_env_posix(), st_git_own_file(w->git->cwd, ST_MEMBERS_FILE).text,
-                       st_buf_str(&note), false, w->git->fault);
+    return st_file_put_shared(st_env_posix(), st_git_own_file(w->git->cwd, ST_MEMBERS_FILE).text,
+                              st_buf_str(&note), false, w->git->fault);
 }
 
 /* --- from the members to the outer repository ------------------------------------------------- */

@@ -48,6 +48,13 @@ struct st_pathname st_git_own_file(const char *tree, const char *name)
     return st_path_in(st_git_own_dir(tree, own) ? own : "/dev/null", "%s", name);
 }
 
+bool st_git_own_file_write(const char *tree, const char *name, struct st_str text)
+{
+    struct st_pathname file = st_git_own_file(tree, name);
+    (void)st_file_remove(file.text);
+    return st_file_write(file.text, ST_FILE_NEW, text);
+}
+
 /* A sandboxed worktree has a repository of its own, which links to the project's. */
 bool st_git_is_connected(const char *tree)
 {

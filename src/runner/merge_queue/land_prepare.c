@@ -134,14 +134,11 @@ static bool is_single_use(const struct tree_preparation *p)
 
 static bool note_inputs(const struct tree_preparation *p, const char *commit)
 {
-    struct st_pathname mark = st_git_own_file(p->tree, SINGLE_USE);
-    if (p->rules->is_cold && !st_file_write(mark.text, ST_FILE_OVERWRITE, ST_STR("")))
+    if (p->rules->is_cold && !st_git_own_file_write(p->tree, SINGLE_USE, ST_STR("")))
         return false;
 
-    return st_file_write(st_git_own_file(p->tree, LAND_LAST_CHECKED).text, ST_FILE_OVERWRITE,
-                         st_str_of(commit)) &&
-           st_file_write(st_git_own_file(p->tree, LAST_INCLUDED).text, ST_FILE_OVERWRITE,
-                         p->included);
+    return st_git_own_file_write(p->tree, LAND_LAST_CHECKED, st_str_of(commit)) &&
+           st_git_own_file_write(p->tree, LAST_INCLUDED, p->included);
 }
 
 /* Whether the worktree can serve as it is, or after what earlier checks have built is deleted. */

@@ -23,10 +23,9 @@ static bool list_others(const struct tree_preparation *p)
 
 void land_stale_note_setup(const struct tree_preparation *p)
 {
-    struct st_fault ignored; /* without the list, the setup only runs again */
+    /* Without the list, the setup only runs again. */
     if (list_others(p))
-        (void)st_file_put(st_env_posix(), st_git_own_file(p->tree, INSTALLED).text,
-                          st_buf_str(&p->caller->out), false, &ignored);
+        (void)st_git_own_file_write(p->tree, INSTALLED, st_buf_str(&p->caller->out));
 }
 
 /* Python would still import an empty directory, so those go too. Unlike this process, a script is sandboxed. */

@@ -51,10 +51,9 @@ void task_tree_follow_submodules(struct own_tree *t)
 
 bool task_tree_note_submodules(struct own_tree *t)
 {
-    struct st_pathname noted = st_git_own_file(t->path.text, SUBMODULES_FILE);
     return !list_submodules(t) ||
-           st_file_write(noted.text, ST_FILE_OVERWRITE, st_buf_str(&t->caller.out)) ||
-           tree_call_fail(&t->caller, "cannot write %s: %s", noted.text, strerror(errno));
+           st_git_own_file_write(t->path.text, SUBMODULES_FILE, st_buf_str(&t->caller.out)) ||
+           tree_call_fail(&t->caller, "cannot write " SUBMODULES_FILE ": %s", strerror(errno));
 }
 
 void task_tree_unmoved_submodules(struct own_tree *t, json_t *paths)

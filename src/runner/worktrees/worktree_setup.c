@@ -99,8 +99,7 @@ bool tree_has_had_setup(const char *tree)
 
 static bool store_stamp(const char *tree, const char *stamp)
 {
-    return st_file_write(st_git_own_file(tree, TREE_SETUP_FILE).text, ST_FILE_OVERWRITE,
-                         st_str_of(stamp));
+    return st_git_own_file_write(tree, TREE_SETUP_FILE, st_str_of(stamp));
 }
 
 bool tree_setup_forget(const char *tree)

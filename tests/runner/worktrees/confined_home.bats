@@ -59,6 +59,14 @@ noting_hook() { # noting_hook PATH
     grep -x 'scanner has run' "$EFFECTS"
 }
 
+@test "Strata's notes in a worktree follow no link into the home" {
+    echo mine >"$HOME/private"
+    person 0 rules --setup 'for note in setup checked included; do ln -sf ~/private .git/strata-$note; done'
+    agent 'touch work'
+    night 0 --attempts 1
+    same "$(cat "$HOME/private")" mine
+}
+
 @test "a branch of the agent's further worktree outlives the sandbox" {
     agent 'touch work; git worktree add -qb side /tmp/side; cd /tmp/side; echo aside >aside; git add aside; git commit -qm aside'
     night 0 --attempts 1

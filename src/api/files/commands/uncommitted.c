@@ -526,7 +526,7 @@ int st_ignored_sources_refuse_once(strata *s, const char *tree)
     if (code != STRATA_OK || names.n == 0)
         return code;
 
-    (void)st_file_write(told.text, ST_FILE_OVERWRITE, ST_STR(""));
+    (void)st_git_own_file_write(tree, ST_IGNORED_SOURCES_TOLD, ST_STR(""));
     st_lib_fail(s, ST_CONFLICT,
                 "not accepted: Git ignores these new files, so they would not land: %s",
                 st_buf_text(&names));
