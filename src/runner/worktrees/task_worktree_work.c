@@ -46,16 +46,23 @@ struct changes {
     struct st_members members;
     const struct st_member *only; /* then paths begin in its folder; NULL: all count */
     bool is_changed[ST_MEMBERS_MAX];
+    struct st_buf *unstaged_in; /* as `unstaged`, one for each member; may be NULL */
     char outside[ST_PATH_SIZE]; /* a change that no member has; "": none */
 };
 
 static void note_member(struct changes *c, const struct st_uncommitted *file)
 {
     const struct st_member *m = st_member_with_path(&c->members, file->path);
-    if (m != NULL)
-        c->is_changed[m - c->members.list] = true;
-    else if (!file->is_recorded)
-        (void)snprintf(c->outside, sizeof c->outside, "%s", file->path);
+    if (m == NULL) {
+        if (!file->is_recorded)
+            (void)snprintf(c->outside, sizeof c->outside, "%s", file->path);
+        return;
+    }
+
+    ptrdiff_t index = m - c->members.list;
+    c->is_changed[index] = true;
+    if (!file->is_staged && c->unstaged_in != NULL)
+        st_buf_add_item(&c->unstaged_in[index], st_str_of(file->path + strlen(m->name) + 1));
 }
 
 static int note_change(void *arg, const struct st_uncommitted *file)
@@ -160,6 +167,20 @@ static bool is_all_staged(struct own_tree *t, const struct st_member *m)
     return read_changes(&changes) && unstaged.n == 0 && !unstaged.failed;
 }
 
+static bool stage_paths(struct own_tree *t, const struct st_member *m, const struct st_buf *paths)
+{
+    out_need_memory(!paths->failed);
+    if (paths->n == 0)
+        return true;
+
+    /* Without --sparse, Git refuses a file outside a sparse checkout. It stages a tracked file in an ignored
+     * folder, but then exits with 1. */
+    t->caller.input = st_buf_str(paths);
+    return st_git_do(task_member_git(t, m), "--literal-pathspecs", "add", "--sparse",
+                     "--pathspec-from-file=-", "--pathspec-file-nul") ||
+           (t->caller.runner.status == 1 && is_all_staged(t, m));
+}
+
 /* *any: there is something to commit. */
 static bool stage_changes(struct own_tree *t, const struct st_member *m, bool *any)
 {
@@ -169,16 +190,7 @@ static bool stage_changes(struct own_tree *t, const struct st_member *m, bool *a
         return false;
 
     *any = changes.any;
-    out_need_memory(!added.failed);
-    if (added.n == 0)
-        return true;
-
-    /* Without --sparse, Git refuses a file outside a sparse checkout. It stages a tracked file in an ignored
-     * folder, but then exits with 1. */
-    t->caller.input = st_buf_str(&added);
-    return st_git_do(task_member_git(t, m), "--literal-pathspecs", "add", "--sparse",
-                     "--pathspec-from-file=-", "--pathspec-file-nul") ||
-           (t->caller.runner.status == 1 && is_all_staged(t, m));
+    return stage_paths(t, m, &added);
 }
 
 static bool read_staged(struct own_tree *t, const struct st_member *m, char hash[HASH_LINE_SIZE])
@@ -236,8 +248,8 @@ static bool may_have_commit_hooks(struct own_tree *t, const struct st_member *m)
 
 /* A hook may format files. Some hooks then refuse the commit, and others let it pass without their
  * changes. So we commit again for as long as a hook changes something. */
-static bool commit_changes(struct own_tree *t, const struct st_member *m, const char *message,
-                           const char *author_option)
+static bool commit_staged(struct own_tree *t, const struct st_member *m, const char *message,
+                          const char *author_option)
 {
     char tried[HASH_LINE_SIZE] = "";
     char refusal[TREE_ERROR_SIZE] = "";
@@ -245,8 +257,8 @@ static bool commit_changes(struct own_tree *t, const struct st_member *m, const 
 
     for (int round = 0; round < COMMIT_ROUNDS_MAX; round++) {
         char staged[HASH_LINE_SIZE];
-        bool any = false;
-        if (!stage_changes(t, m, &any))
+        bool any = true;
+        if (round > 0 && !stage_changes(t, m, &any))
             return false;
         if (!any && refusal[0] == '\0')
             return true;
@@ -275,22 +287,43 @@ static bool commit_changes(struct own_tree *t, const struct st_member *m, const 
     return refusal[0] == '\0' || fail_by_refusal(t, refusal);
 }
 
+static bool commit_changes(struct own_tree *t, const struct st_member *m, const char *message,
+                           const char *author_option)
+{
+    bool any = false;
+    return stage_changes(t, m, &any) && (!any || commit_staged(t, m, message, author_option));
+}
+
 /* Each member commits by itself, so that its hooks run. */
+static bool commit_members(struct changes *c, const char *message)
+{
+    struct own_tree *t = c->tree;
+    if (c->outside[0] != '\0')
+        return tree_call_fail(&t->caller, ST_OUTSIDE_MEMBERS, c->outside);
+
+    for (size_t i = 0; i < c->members.count; i++) {
+        const struct st_member *m = &c->members.list[i];
+        if (!c->is_changed[i])
+            continue;
+        if (!stage_paths(t, m, &c->unstaged_in[i]) || !commit_staged(t, m, message, USUAL_AUTHOR))
+            return false;
+    }
+    return task_tree_align(t, ST_MEMBERS_LEAD);
+}
+
 static bool commit_everywhere(struct own_tree *t, const char *message)
 {
-    struct changes changes = {.tree = t};
+    struct st_buf unstaged[ST_MEMBERS_MAX];
+    struct changes changes = {.tree = t, .unstaged_in = unstaged};
     if (!task_tree_members(t, &changes.members))
         return commit_changes(t, NULL, message, USUAL_AUTHOR);
-    if (!read_changes(&changes))
-        return false;
-    if (changes.outside[0] != '\0')
-        return tree_call_fail(&t->caller, ST_OUTSIDE_MEMBERS, changes.outside);
 
-    ST_EACH_MEMBER (m, &changes.members)
-        if (changes.is_changed[m - changes.members.list] &&
-            !commit_changes(t, m, message, USUAL_AUTHOR))
-            return false;
-    return task_tree_align(t, ST_MEMBERS_LEAD);
+    for (size_t i = 0; i < ST_MEMBERS_MAX; i++)
+        unstaged[i] = st_buf_new();
+    bool is_committed = read_changes(&changes) && commit_members(&changes, message);
+    for (size_t i = 0; i < ST_MEMBERS_MAX; i++)
+        st_buf_release(&unstaged[i]);
+    return is_committed;
 }
 
 /* If the work has merged commits that are left out, no single commit is its start; the lander squashes it. */
