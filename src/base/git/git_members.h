@@ -31,8 +31,7 @@ struct st_members {
 };
 
 #define ST_EACH_MEMBER(m, members)                                                                 \
-    for (__typeof__(&(members)->list[0]) m = (members)->list;                                      \
-         m < (members)->list + (members)->count; m++)
+    for (auto m = &(members)->list[0]; (m) < (members)->list + (members)->count; (m)++)
 
 /* No branch has a colon. */
 bool st_target_has_members(const char *target);

@@ -41,7 +41,7 @@ static inline struct st_plan_place st_plan_place_of(struct st_str value)
 
     bool is_id = place.id.n == ST_PLAN_ID_SIZE;
     for (size_t i = 0; is_id && i < place.id.n; i++)
-        is_id = memchr("0123456789abcdef", place.id.p[i], 16) != NULL;
+        is_id = place.id.p[i] != '\0' && strchr("0123456789abcdef", place.id.p[i]) != NULL;
     if (!is_id)
         place.id = ST_STR("");
     return place;

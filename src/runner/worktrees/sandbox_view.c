@@ -282,8 +282,8 @@ static int add_linked_program(void *arg, const char *name)
 
     add_program(folder->view, real);
     add_with_links(folder->view, link.text, false);
-    if (st_path_cut_name(real) && st_path_cut_name(real) &&
-        st_exists(st_path_in(real, "pyvenv.cfg").text))
+    (void)st_path_cut_name(real);
+    if (st_path_cut_name(real) && st_exists(st_path_in(real, "pyvenv.cfg").text))
         add(folder->view, real, VIEW_READS);
     return 0;
 }
