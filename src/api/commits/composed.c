@@ -15,11 +15,11 @@
 #define FILE_SIZE_MAX (64u * 1024)
 #define SHA1_DIGITS   40
 
-/* A commit at the top of a worktree would pass none of the members' hooks. */
-static const char commit_hook[] =
-    "#!/bin/sh\n"
-    "echo 'This folder only holds the repositories of the task. Commit inside them.' >&2\n"
-    "exit 1\n";
+/* At the top of a task's worktree, Git would pass the members' hooks by, and act on an index that is behind theirs.
+ * Git reads this setting with each index, and quotes a bad value. Strata's own calls override it (git_command.c). */
+#define TOP_GUARD_FILE "top-guard"
+static const char top_guard[] =
+    "[index]\nthreads = This folder only holds repositories, so run Git inside them\n";
 
 struct composed {
     struct st_git *git;
@@ -260,27 +260,25 @@ enum st_code st_composed_import(struct st_git *g)
 
 /* --- setting up ------------------------------------------------------------------------------- */
 
-/* Each step can be repeated, and the hook comes last. */
+/* Each step can be repeated, and the guard comes last. */
 static enum st_code create(struct st_git *g, const char *root, const char *tip)
 {
-    struct st_pathname hook = st_path_in(root, ".git/hooks/pre-commit");
-    if (st_is_executable(hook.text))
+    struct st_pathname guard = st_path_in(root, ".git/" TOP_GUARD_FILE);
+    if (st_exists(guard.text))
         return ST_OK;
 
     const char *format =
         strlen(tip) == SHA1_DIGITS ? "--object-format=sha1" : "--object-format=sha256";
     const char *const args[] = {"init", "--quiet", "--template=", "--initial-branch=none",
                                 format, NULL};
-    if (!st_directory_make_above(hook.text, 0700))
+    if (!st_directory_make_above(guard.text, 0700))
         return st_fail(g->fault, ST_IO, "cannot make %.200s: %s", root, strerror(errno));
     if (st_git_must(g, &(struct st_git_call){.args = args}) != ST_OK ||
         !st_git_do(g, "config", "core.hooksPath", st_path_in(root, ".git/hooks").text) ||
-        !st_git_do(g, "config", "commit.gpgSign", "false"))
+        !st_git_do(g, "config", "commit.gpgSign", "false") ||
+        !st_git_do(g, "config", "includeIf.onbranch:strata/.path", TOP_GUARD_FILE))
         return g->fault->code;
-
-    bool is_written = st_file_write(hook.text, ST_FILE_OVERWRITE, st_str_of(commit_hook)) &&
-                      st_file_set_mode(hook.text, 0755);
-    return is_written ? ST_OK : st_fail(g->fault, ST_IO, "cannot write %.200s", hook.text);
+    return st_file_put(st_env_posix(), guard.text, st_str_of(top_guard), false, g->fault);
 }
 
 static void add_alternate(const char *tree, struct st_buf *lines)

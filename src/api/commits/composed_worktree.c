@@ -226,6 +226,41 @@ static enum st_code move_member(struct worktree *w, const struct st_composed_wor
     return code == ST_OK ? run(&inner, ST_GIT_ARGS("reset", "--quiet", m->head, "--"), NULL) : code;
 }
 
+/* `entries` are those of `git ls-files -z --unmerged`: "MODE OBJECT STAGE\tPATH". Mode 0 removes a path. */
+static enum st_code copy_conflicts(struct worktree *w, const struct st_member *m,
+                                   struct st_str entries)
+{
+    ST_AUTO(st_buf_release) struct st_buf removals = st_buf_new(), sides = st_buf_new();
+    while (entries.n > 0) {
+        struct st_str path = st_take_until(&entries, '\0');
+        struct st_str side = st_take_until(&path, '\t');
+        if (!st_take_text(&path, m->name) || !st_take_text(&path, "/"))
+            continue;
+
+        st_buf_printf(&removals, "0 %s\t%s%c", m->tip, path.p, '\0');
+        st_buf_printf(&sides, "%.*s\t%s%c", (int)side.n, side.p, path.p, '\0');
+    }
+    st_buf_add_str(&removals, st_buf_str(&sides));
+    if (removals.failed || sides.failed)
+        return st_fail(w->git->fault, ST_NO_MEMORY, "out of memory");
+
+    struct st_git inner = git_of(w, m);
+    struct st_git_call update = {ST_GIT_ARGS("update-index", "-z", "--index-info"),
+                                 .input = st_buf_str(&removals)};
+    return sides.n > 0 ? st_git_must(&inner, &update) : ST_OK;
+}
+
+/* Agents resolve conflicts inside the members, with `git checkout --ours` or `git add`. */
+static enum st_code hand_down_conflicts(struct worktree *w)
+{
+    ST_AUTO(st_buf_release) struct st_buf entries = st_buf_new();
+    enum st_code code = run(w->git, ST_GIT_ARGS("ls-files", "-z", "--unmerged"), &entries);
+    ST_EACH_MEMBER (m, &w->members)
+        if (code == ST_OK)
+            code = copy_conflicts(w, m, st_buf_str(&entries));
+    return code;
+}
+
 static enum st_code follow_outer(struct worktree *w, struct st_alignment alignment)
 {
     ST_AUTO(st_composed_work_release) struct st_composed_work work = {.members = &w->members};
@@ -238,7 +273,7 @@ static enum st_code follow_outer(struct worktree *w, struct st_alignment alignme
     ST_EACH_MEMBER (m, &w->members)
         if (code == ST_OK)
             code = move_member(w, &work, m, alignment);
-    return code;
+    return code == ST_OK && is_merging ? hand_down_conflicts(w) : code;
 }
 
 /* --- aligning --------------------------------------------------------------------------------- */

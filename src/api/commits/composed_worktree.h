@@ -8,7 +8,8 @@
  * ST_MEMBERS_FILE notes all HEADs of that moment. If a member's has moved since, the outer commits are made anew from
  * the members' commits. If only the outer one has, it is the other way round. Neither changes a file.
  *
- * During an outer merge, the members stand on the merged import, and the work is uncommitted there.
+ * During an outer merge, the members stand on the merged import, and the work is uncommitted there. Their indexes get
+ * the conflicts.
  */
 #ifndef ST_COMPOSED_WORKTREE_H
 #define ST_COMPOSED_WORKTREE_H

@@ -63,6 +63,8 @@ static const char *const for_landing[] = {
     "rerere.enabled=false",    "rebase.updateRefs=false",      "submodule.recurse=false",
     "log.showSignature=false", "commit.gpgSign=false",         "commit.cleanup=whitespace",
     "merge.log=false",         "merge.verifySignatures=false", NULL};
+/* Like the default, this writes no extensions for threads into an index. It lifts the guard of composed.c. */
+static const char *const with_index[] = {"index.threads=1", NULL};
 
 /* After an HTTP 401, Git tells each helper to erase the credential, even if the host has only failed. No call
  * can ask the user for a new one. So one helper replaces the user's, and passes all requests on to them. If they have
@@ -166,7 +168,7 @@ const char **st_git_arguments(const struct st_git *g, const struct st_git_call *
 {
     const char *const *const *of_manner = manners[g->manner].settings;
     const char *const *const settings[LISTS_MAX] = {of_manner[0], of_manner[1], of_manner[2],
-                                                    g->settings, keeping_logins};
+                                                    g->settings,  with_index,   keeping_logins};
     const char **options = joined(settings, "-c", memory);
     if (options == NULL)
         return NULL;

@@ -189,6 +189,9 @@ enum tree_prepared land_check_tree_prepare(const struct tree_preparation *p, con
         return TREE_TROUBLE;
     }
 
+    if (!tree_renew_members(p->caller, p->root, p->tree))
+        return TREE_TROUBLE;
+
     enum tree_prepared prepared = tree_prepare(p);
     if (prepared != TREE_PREPARED)
         return prepared;

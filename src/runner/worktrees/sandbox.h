@@ -96,6 +96,8 @@ bool tree_confined_make(const struct confinement *c, const char *branch, const c
  * at the member's tip, and has no index yet. */
 bool tree_member_repository_make(const struct confinement *c, const struct st_member *m,
                                  const char *outer);
+/* Gives it the user's present tags and branches, in place of all that it has packed. */
+bool tree_member_references_renew(const struct confinement *c);
 /* A partial clone fetches files on demand, but a sandbox has no login for that. So this fetches those
  * of the commit beforehand. If that fails, the checkout in the sandbox names what is missing. */
 void sandbox_prefetch(const struct confinement *c, const char *commit);

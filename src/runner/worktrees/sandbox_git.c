@@ -242,6 +242,13 @@ bool tree_member_repository_make(const struct confinement *c, const struct st_me
     return is_made || tree_call_fail(caller, "cannot make %s: %s", r.ours.text, strerror(errno));
 }
 
+bool tree_member_references_renew(const struct confinement *c)
+{
+    return list_references(c) &&
+           (st_git_own_file_write(c->tree, "packed-refs", st_buf_str(&c->caller->out)) ||
+            tree_call_fail(c->caller, "cannot write in %s: %s", c->tree, strerror(errno)));
+}
+
 /* `git fetch` would start a second Git in the tree, without the wrapper. Here only a pack crosses over,
  * and --strict refuses one that is damaged, or lacks an object. */
 bool tree_confined_fetch(struct tree_caller *caller, const char *root, const char *tree,

@@ -49,9 +49,9 @@ static bool is_as_git_left_it(struct own_tree *t, const char *path, struct st_st
 }
 
 /* Git lists the paths that are in conflict, and with the tag U those that were until the agent staged them. */
-bool task_tree_conflicts_are_decided(struct own_tree *t)
+static bool are_decided_in(struct own_tree *t, const struct st_member *m, bool only_markers)
 {
-    if (!st_git_do(task_git(t), "ls-files", "-z", "-t", "--unmerged", "--resolve-undo"))
+    if (!st_git_do(task_member_git(t, m), "ls-files", "-z", "-t", "--unmerged", "--resolve-undo"))
         return false;
 
     ST_AUTO(st_buf_release) struct st_buf entries = {.alloc = st_alloc_libc()};
@@ -65,15 +65,26 @@ bool task_tree_conflicts_are_decided(struct own_tree *t)
         bool is_staged = st_str_equal(st_take_until(&head, ' '), ST_STR("U"));
         (void)st_take_until(&head, ' ');
         struct st_str side = st_take_until(&head, ' ');
-        const char *path = entry.p;
+        const char *path = m != NULL ? host_format(t->h, "%s/%s", m->name, entry.p) : entry.p;
 
         if (!has_no_markers(t, path))
             return false;
-        if (!is_staged && is_as_git_left_it(t, path, side))
+        if (!only_markers && !is_staged && is_as_git_left_it(t, path, side))
             return tree_call_fail(&t->caller,
                                   "the conflict in %s is not resolved: write or remove that file, "
                                   "or keep it as it is with `git add`",
                                   path);
     }
     return true;
+}
+
+/* The outer index of several repositories does not learn what an agent stages in them. */
+bool task_tree_conflicts_are_decided(struct own_tree *t)
+{
+    struct st_members members = {0};
+    bool has_members = task_tree_members(t, &members);
+    ST_EACH_MEMBER (m, &members)
+        if (!are_decided_in(t, m, false))
+            return false;
+    return are_decided_in(t, NULL, has_members);
 }

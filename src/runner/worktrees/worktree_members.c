@@ -37,3 +37,23 @@ bool tree_align_members(struct tree_caller *caller, const char *root, const char
     return st_composed_align(tree_git_in(caller, tree), alignment) == ST_OK ||
            tree_git_failed(caller);
 }
+
+bool tree_renew_members(struct tree_caller *caller, const char *root, const char *tree)
+{
+    struct st_composition composition;
+    if (!st_composed_read(root, &composition))
+        return true;
+
+    ST_EACH_MEMBER (m, &composition.members) {
+        struct st_pathname theirs = st_path_in(composition.folder, "%s", m->name);
+        struct st_pathname ours = st_path_in(tree, "%s", m->name);
+        struct st_pathname git = st_path_in(ours.text, ".git");
+        struct confinement c = {.caller = caller, .root = theirs.text, .tree = ours.text};
+
+        /* A check may have put a link there, and no sandbox limits this write. */
+        bool is_own = st_is_directory(git.text) && !st_is_link(git.text) && !st_is_link(ours.text);
+        if (is_own && !tree_member_references_renew(&c))
+            return false;
+    }
+    return true;
+}

@@ -131,6 +131,8 @@ bool tree_copy_hooks(const struct tree_preparation *p, bool *copied);
 
 /* --- worktree_members.c --------------------------------------------------------------------------- */
 
+/* A check's worktree outlives many landings, and the check may ask for tags. So its members get the user's again. */
+bool tree_renew_members(struct tree_caller *caller, const char *root, const char *tree);
 /* st_composed_align(), which also makes missing repositories. It does nothing unless `root` is a composed one. */
 bool tree_align_members(struct tree_caller *caller, const char *root, const char *tree,
                         enum st_leading leading);

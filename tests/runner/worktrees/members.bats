@@ -80,13 +80,60 @@ run_with_script() {
     [ -e "$(kept_worktree 1)/NOTES.md" ]
 }
 
-@test "a commit at the top is refused with advice, and its changes still land" {
+uses_git_at_the_top() {
+    add_tasks 1
+    agent 'echo good >lib/more; git -C lib add more; git -C lib commit -qm good; echo more >api/more
+        for words in "add -A" "commit -am all" "restore ." "stash -u"; do
+            git $words 2>&1 | grep -q "run Git inside them" || exit 1
+        done'
+    night 0 --attempts 1
+    same "$(subjects lib), $(subjects api)" "good|Begin, task 1|Begin"
+}
+
+@test "Git at the top changes nothing, and says where to run it" {
+    land_in_both
+    uses_git_at_the_top
+}
+
+@test "Git at the top changes nothing in the sandbox" {
+    needs_bubblewrap
+    land_in_both --confine --confine-write "$EFFECTS"
+    uses_git_at_the_top
+}
+
+# The user changes lib/side and deletes lib/gone during the first attempt, which changes both.
+has_conflicts() { # has_conflicts SECOND_ATTEMPT
+    echo 1 | tee lib/side >lib/gone
+    commit_in lib More
     land_in_both
     add_tasks 1
-    agent 'echo more >api/more; git add -A; git commit -m all 2>$TOP/said || true'
+    agent 'cd lib; if [ $N = 1 ]; then
+            echo task | tee side gone >../api/new
+            cd $TOP/shop/lib; echo user >side; rm gone; git commit -qam User
+        else '"$1"'; fi'
+}
+
+@test "a conflict is resolved with Git inside its repository" {
+    has_conflicts 'git checkout --ours side; git add side gone'
+    night 0 --attempts 2
+    same "$(cat lib/side lib/gone api/new | xargs)" "task task task"
+}
+
+@test "conflict markers do not land after a commit in the other repository" {
+    has_conflicts 'git add gone; git -C ../api add new; git -C ../api commit -qm new; $STRATA done $T || true'
+    night 1 --attempts 2
+    has "$(strata show 1)" "lib/side still has conflict markers"
+}
+
+@test "the check sees a tag that is newer than its worktree" {
+    land_in_both --check 'git -C lib tag'
+    agent 'echo $T >lib/work'
+    add_tasks 1
     night 0
-    has "$(cat "$TOP/said")" "Commit inside them"
-    same "$(subjects api)" "task 1|Begin"
+    git -C lib tag v2
+    strata add second
+    strata run -- "$TOP/agent" </dev/null
+    has "$(strata output 2)" v2
 }
 
 @test "a stash, a side branch or a detached commit keeps the worktree" {
