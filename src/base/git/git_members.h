@@ -30,8 +30,10 @@ struct st_members {
     size_t count;
 };
 
+/* NOLINTBEGIN(bugprone-macro-parentheses): `m` is the name of a new variable. */
 #define ST_EACH_MEMBER(m, members)                                                                 \
-    for (auto m = &(members)->list[0]; (m) < (members)->list + (members)->count; (m)++)
+    for (auto m = &(members)->list[0]; m < (members)->list + (members)->count; m++)
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 /* No branch has a colon. */
 bool st_target_has_members(const char *target);
