@@ -8,14 +8,14 @@
 #include "runner/clients/headless_command.h"
 
 #include "actions/output/print_lines.h"
+#include "base/git/git_members.h"
 #include "base/pure/buffer.h"
 #include "runner/clients/client.h"
 
 #include <stdlib.h>
 
-static const char *const git_for_all[] = {"git status", "git diff", "git log", "git show", NULL};
-static const char *const git_for_authors[] = {"git add",     "git rm",     "git mv",
-                                              "git restore", "git commit", NULL};
+static const char *const git_for_all[] = {"status", "diff", "log", "show", NULL};
+static const char *const git_for_authors[] = {"add", "rm", "mv", "restore", "commit", NULL};
 
 /* Not `strata` as a whole: through lock, once and work, that would allow every program. */
 static const char *const strata_for_all[] = {
@@ -141,12 +141,36 @@ static void allow_script(struct headless_words *argv, const struct permission_fo
     }
 }
 
-void headless_allow_git(struct headless_words *argv, const struct headless_request *request,
-                        struct permission_form form)
+/* `git` has the words before the subcommand. */
+static void allow_git_as(struct headless_words *argv, const struct headless_request *request,
+                         struct permission_form form, const char *git)
 {
+    char before[2 * STRATA_NAME_SIZE_MAX];
+    (void)snprintf(before, sizeof before, "%s%s ", form.before, git);
+    form.before = before;
     allow_each(argv, &form, git_for_all);
     if (!request->review)
         allow_each(argv, &form, git_for_authors);
+}
+
+void headless_allow_git(struct headless_words *argv, const struct headless_request *request,
+                        struct permission_form form)
+{
+    allow_git_as(argv, request, form, "git");
+
+    struct st_members members;
+    bool has_members = request->target != NULL && st_target_has_members(request->target) &&
+                       st_members_parse(request->target, &members) == NULL;
+    if (!has_members || form.takes_only_programs)
+        return;
+
+    /* Claude Code and Gemini refuse `cd lib && git status`. Copilot accepts it, but no rule of its fits -C. */
+    ST_EACH_MEMBER (m, &members) {
+        char git[sizeof "git -C " + STRATA_NAME_SIZE_MAX];
+        (void)snprintf(git, sizeof git, "git -C %.*s", STRATA_NAME_SIZE_MAX, m->name);
+        if (headless_is_plain(st_str_of(git)))
+            allow_git_as(argv, request, form, git);
+    }
 }
 
 void headless_allow_testing(struct headless_words *argv, const struct headless_request *request,

@@ -19,6 +19,7 @@ struct headless_request {
     const struct client *client;  /* NULL: any command of the person's */
     const char *check;            /* the check's command; NULL or "": none */
     const char *setup;            /* the same for the set-up */
+    const char *target;           /* of the landing rule; NULL or "": none */
     const char *directory;        /* where the command will run */
     bool review;                  /* it judges work, and so needs no right to edit */
     bool is_confined;             /* it may run any command */
@@ -70,7 +71,7 @@ bool headless_is_plain(struct st_str command);
 /* Takes the first part of `a && b`, which clients judge by itself. Within quotes, && is no border. */
 struct st_str headless_take_part(struct st_str *script);
 
-/* Allows the commands of Git that an author or a reviewer needs. */
+/* Allows the commands of Git that an author or a reviewer needs, also as `git -C MEMBER`. */
 void headless_allow_git(struct headless_words *argv, const struct headless_request *request,
                         struct permission_form form);
 /* Allows the check with further arguments, and the set-up. */

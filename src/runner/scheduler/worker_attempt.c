@@ -137,6 +137,7 @@ static struct headless_command make_command(const struct worker *w)
         .in_default_sandbox = rules->confines && rules->wants_default_sandbox,
         .check = w->attempt.check,
         .setup = rules->setup,
+        .target = rules->rule.target,
         .state_dir = is_found ? state_dir : given_dir,
         .model = work_agent_model(w),
         .dollars_max = w->budget.dollars_max,

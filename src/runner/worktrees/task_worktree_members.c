@@ -33,6 +33,9 @@ void task_tree_name_members(struct own_tree *t, struct st_buf *advice)
     st_buf_add_text(advice, "Each of these folders is a Git repository of its own:");
     ST_EACH_MEMBER (m, &members)
         st_buf_printf(advice, " %s/", m->name);
-    st_buf_add_text(advice, ". Run Git inside them. Your changes land in all of them together, and "
-                            "a change outside them cannot land.\n\n");
+    st_buf_printf(
+        advice,
+        ". Run Git in them as in `git -C %s status`, and use `cd` only if that is denied. "
+        "Your changes land in all of them together, and a change outside them cannot land.\n\n",
+        members.list[0].name);
 }

@@ -314,6 +314,22 @@ static void test_each_list_of_commands_lets_an_agent_look_at_its_tree(void **sta
     }
 }
 
+static void test_git_is_allowed_in_each_member(void **state)
+{
+    (void)state;
+    struct headless_request request = {.client = &client_claude, .target = "main"};
+    assert_null(strstr(command_of(request), "git -C"));
+
+    request.target = "lib:main,a)b:main,api:main";
+    assert_non_null(strstr(command_of(request), "Bash(git -C lib status:*)"));
+    assert_non_null(strstr(command_of(request), "Bash(git -C api commit:*)"));
+    assert_null(strstr(command_of(request), "a)b"));
+
+    request.review = true;
+    assert_non_null(strstr(command_of(request), "Bash(git -C api diff:*)"));
+    assert_null(strstr(command_of(request), "git -C api commit"));
+}
+
 static void test_a_reviewer_may_judge_but_not_edit(void **state)
 {
     (void)state;
@@ -352,6 +368,7 @@ int main(void)
         cmocka_unit_test(test_a_rule_for_a_whole_program_is_only_for_build_tools),
         cmocka_unit_test(test_denials_of_calls_name_their_commands),
         cmocka_unit_test(test_each_list_of_commands_lets_an_agent_look_at_its_tree),
+        cmocka_unit_test(test_git_is_allowed_in_each_member),
         cmocka_unit_test(test_a_reviewer_may_judge_but_not_edit),
         cmocka_unit_test(test_the_persons_option_is_the_only_one),
     };
