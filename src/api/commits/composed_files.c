@@ -19,14 +19,30 @@ struct file_copying {
     struct st_buf *stream;
 };
 
+/* Git reads no ignore rules through a link. */
+static void add_link(struct st_buf *stream, const char *path, const char *destination)
+{
+    if (st_link_leads_out(path, st_str_of(destination)) || strcmp(path, ".gitignore") == 0)
+        return;
+
+    st_buf_printf(stream, "M 120000 inline %s\n", path);
+    st_composed_add_data(stream, st_str_of(destination));
+}
+
 static int add_file(void *arg, const char *name)
 {
     const struct file_copying *c = arg;
     struct st_pathname place = st_path_in(c->folder, "%s%s", c->prefix, name);
     const char *path = place.text + strlen(c->folder) + 1;
-    bool is_plain = st_is_file(place.text) && strpbrk(name, "\"\n") == NULL;
-    if (!is_plain || st_name_is_one_of(st_str_of(name), LEFT_OUT) ||
-        st_path_is_credential_file(path))
+    if (strpbrk(name, "\"\n") != NULL || st_name_is_one_of(st_str_of(name), LEFT_OUT))
+        return 0;
+
+    char destination[ST_PATH_SIZE];
+    if (st_link_read(place.text, destination)) {
+        add_link(c->stream, path, destination);
+        return 0;
+    }
+    if (!st_is_file(place.text) || st_path_is_credential_file(path))
         return 0;
 
     ST_AUTO(st_buf_release) struct st_buf bytes = st_buf_new();
@@ -37,7 +53,7 @@ static int add_file(void *arg, const char *name)
     /* Without its settings, a client would lack the user's deny rules. */
     struct st_str text = st_buf_str(&bytes);
     bool is_of_client = c->prefix[0] != '\0';
-    if (!is_of_client && st_secret_next(&text, &(struct st_found_secret){0}))
+    if (!is_of_client && (st_has_secret(text) || st_file_has_credentials(path, text)))
         return 0;
 
     st_buf_printf(c->stream, "M %s inline %s\n", st_is_executable(place.text) ? "755" : "644",

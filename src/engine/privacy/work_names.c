@@ -12,6 +12,11 @@
 #define LOGIN_FILES "*netrc .pypirc credentials .git-credentials .pgpass *.jks *.keystore *.tfstate"
 /* The screen finds a private key in PEM form by its text, and a certificate is public. */
 #define PUBLIC_FILES "*example* *sample* *template* *.dist *.pub *.pem"
+/* With the build files, these define a check. Their passwords are defaults for development, and a dependency may be
+ * named like a secret. */
+#define PROJECT_FILES                                                                              \
+    "*compose*.y*ml Taskfile.y*ml Tiltfile package*.json *.lock *-lock.yaml pyproject.toml "       \
+    "Cargo.toml tox.ini"
 /* Shorter values are mostly switches and numbers. */
 #define SECRET_SIZE_MIN   6
 #define BARE_KEY_SIZE_MIN 32
@@ -95,6 +100,31 @@ bool st_line_is_private(const char *path, struct st_str line)
 
     bool is_reference = st_name_is_one_of(value, "*${* *<%* *environ* *env.* *env(* *env[*");
     return !is_reference && (names_secret(name) || st_name_is_one_of(line, "*://*:*@*"));
+}
+
+static bool has_private_line(const char *path, struct st_str text)
+{
+    for (struct st_str line; st_line_next(&text, &line);)
+        if (st_line_is_private(path, line))
+            return true;
+    return false;
+}
+
+bool st_file_has_credentials(const char *path, struct st_str text)
+{
+    struct st_str name = st_name_of_path(path);
+    if (st_path_is_build_file(path) || st_name_is_one_of(name, PROJECT_FILES " " PUBLIC_FILES))
+        return false;
+    if (st_path_is_credential_file(path) || st_name_is_one_of(name, ST_CREDENTIAL_FILES))
+        return true;
+
+    /* A script may only handle secrets, and a note may only mention them. */
+    bool is_named_so = st_path_is_named_like_credentials(path);
+    if (st_path_is_source(path))
+        return is_named_so && has_private_line(path, text);
+    if ((st_name_kind_of(name) & (ST_NAME_NOTE | ST_NAME_DOCUMENT)) != 0)
+        return is_named_so;
+    return is_named_so || names_secret(name) || has_private_line(path, text);
 }
 
 bool st_link_leads_out(const char *path, struct st_str destination)

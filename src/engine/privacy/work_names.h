@@ -21,6 +21,8 @@ bool st_path_is_test(const char *path);
 bool st_path_is_credential_file(const char *path);
 /* For a line of a private file: whether it sets a password or a key, whatever the value looks like. */
 bool st_line_is_private(const char *path, struct st_str line);
+/* For a file that no one has committed: whether its name or its lines show passwords that the screen may not find. */
+bool st_file_has_credentials(const char *path, struct st_str text);
 /* Whether a symbolic link at this path of a repository points out of it. */
 bool st_link_leads_out(const char *path, struct st_str destination);
 

@@ -74,6 +74,41 @@ static void test_private_lines(void **state)
             fail_msg("%s is judged wrongly", rows[i].line);
 }
 
+static void test_files_with_credentials(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *path, *text;
+        bool has_credentials;
+    } rows[] = {
+        {".envrc", "use nix\nexport DB_PASSWORD=correcthorse9\n", true},
+        {".envrc.local", "export DB_PASSWORD=correcthorse9", true},
+        {"local.yml", "db:\n  password: correcthorse9\n", true},
+        {"env.sh", "export DB_PASSWORD=correcthorse9", true},
+        {".secrets", "PGPASS=correcthorse9", true},
+        {"secrets.sh", "PGPASS=correcthorse9", true},
+        {"terraform.tfvars", "db = \"correcthorse9\"", true},
+        {".vault_pass", "correcthorse9", true},
+        {"token", "0123456789abcdef", true},
+        {"passwords.md", "correcthorse9", true},
+        {".envrc", "use nix\n", false},
+        {".envrc.example", "export DB_PASSWORD=correcthorse9", false},
+        {"env.sh", "export PORT=8080", false},
+        {"check-secrets.sh", "gitleaks detect", false},
+        {"test.sh", "PGPASSWORD=postgres make test", false},
+        {"Makefile", "DB_PASSWORD ?= postgres", false},
+        {"docker-compose.auth.yml", "  POSTGRES_PASSWORD: postgres", false},
+        {"package.json", "  \"jsonwebtoken\": \"^9.0.0\"", false},
+        {"CLAUDE.md", "Set DB_PASSWORD=postgres first.", false},
+        {"first-pass.md", "Notes", false},
+        {"ca.pem", "", false},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
+        if (st_file_has_credentials(rows[i].path, st_str_of(rows[i].text)) !=
+            rows[i].has_credentials)
+            fail_msg("%s with `%s` is judged wrongly", rows[i].path, rows[i].text);
+}
+
 static void test_links(void **state)
 {
     (void)state;
@@ -87,9 +122,8 @@ static void test_links(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_credentials),
-        cmocka_unit_test(test_output),
-        cmocka_unit_test(test_private_lines),
+        cmocka_unit_test(test_credentials),   cmocka_unit_test(test_output),
+        cmocka_unit_test(test_private_lines), cmocka_unit_test(test_files_with_credentials),
         cmocka_unit_test(test_links),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
