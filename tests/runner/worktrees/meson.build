@@ -14,3 +14,4 @@ command_tests += {'tree-dependencies': files('dependencies.bats')}
 command_tests += {'tree-pool': files('pool.bats')}
 command_tests += {'tree-state': files('state.bats')}
 command_tests += {'worktree-members': files('members.bats')}
+command_tests += {'worktree-members-setup': files('members_setup.bats')}

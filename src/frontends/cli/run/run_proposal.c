@@ -27,6 +27,7 @@ struct codebase {
     const char *root;
     const char *folder;    /* "" or "packages/web" */
     const char *workspace; /* the folder above whose lock file serves it; NULL: none */
+    bool is_plain;         /* a folder above members, without commits; only has_target() reads it */
 };
 
 /* Whether a committed file that fits the glob has a line that fits the regular expression. */
@@ -132,14 +133,22 @@ static bool has_pytest(struct codebase *p)
            has_line(p, "test*/**/test_*.py", "def test") || has_line(p, "test_*.py", "def test");
 }
 
+static bool has_target(struct codebase *p, const char *name)
+{
+    const char *dir = cli_format(p->c, "%s/%s", p->root, p->folder);
+    const char *definition = cli_format(p->c, "^%s *:([^=]|$)", name);
+    return st_git_do(tree_git_in(&p->caller, dir), "grep", "-qE", "-e", definition,
+                     p->is_plain ? "--no-index" : "HEAD", "--", "Makefile", "makefile");
+}
+
 static bool has_make_test(struct codebase *p)
 {
-    return has_line(p, "[Mm]akefile", "^test *:([^=]|$)");
+    return has_target(p, "test");
 }
 
 static bool has_make_check(struct codebase *p)
 {
-    return has_line(p, "[Mm]akefile", "^check *:([^=]|$)");
+    return has_target(p, "check");
 }
 
 static bool has_ctest(struct codebase *p)
@@ -320,9 +329,14 @@ static const char *node_build(struct codebase *p, const struct project_kind *kin
 /* The first target of a Makefile may do anything, such as deploy. So only these two names count. */
 static const char *make_build(struct codebase *p)
 {
-    if (has_line(p, "[Mm]akefile", "^build *:([^=]|$)"))
+    if (has_target(p, "build"))
         return "make build";
-    return has_line(p, "[Mm]akefile", "^all *:([^=]|$)") ? "make all" : NULL;
+    return has_target(p, "all") ? "make all" : NULL;
+}
+
+static bool uses_make(const struct project_kind *kind)
+{
+    return kind->has_tests == has_make_test || kind->has_tests == has_make_check;
 }
 
 /* The build belongs to the check, because --setup-when may skip the setup. */
@@ -339,7 +353,7 @@ static const char *check_of(struct codebase *p, const struct project_kind *kind)
     const char *build = NULL;
     if (strcmp(kind->inputs, NODE_INPUTS) == 0)
         build = node_build(p, kind);
-    else if (kind->has_tests == has_make_test || kind->has_tests == has_make_check)
+    else if (uses_make(kind))
         build = make_build(p);
     return build != NULL ? cli_format(p->c, "%s && %s", build, tests) : tests;
 }
@@ -481,12 +495,15 @@ static const char *with_command(struct cli *c, const char *all, const char *fold
                       cli_shell_line(c, ST_GIT_ARGS(folder)), command);
 }
 
-/* A pattern with a slash before its end is relative to the top. */
+/* A pattern with a slash before its end is relative to the top. No exemption can name a file in a member. */
 static const char *with_guards(struct cli *c, const char *all, const char *folder,
                                const char *patterns)
 {
     for (struct st_str rest = st_str_of(patterns); rest.n > 0;) {
         struct st_str pattern = st_take_until(&rest, '\n');
+        if (st_text_starts(pattern, ST_GUARD_EXEMPTION))
+            continue;
+
         bool is_anchored = pattern.n > 0 && memchr(pattern.p, '/', pattern.n - 1) != NULL;
         (void)st_take_text(&pattern, "/");
         const char *line = cli_format(c, "%s%s%.*s", is_anchored ? folder : "",
@@ -495,6 +512,20 @@ static const char *with_guards(struct cli *c, const char *all, const char *folde
             all = cli_format(c, "%s%s%s", all, all[0] != '\0' ? "\n" : "", line);
     }
     return all;
+}
+
+/* NULL: the folder above the members has no Makefile with tests. */
+static const char *check_of_combination(struct cli *c, const char *root)
+{
+    struct codebase top = {c, .root = root, .folder = ""};
+    top.is_plain = !st_exists(st_path_in(root, ".git").text);
+
+    const char *check = NULL;
+    for (size_t i = 0; check == NULL && i < sizeof kinds / sizeof *kinds; i++)
+        if (uses_make(&kinds[i]) && kinds[i].has_tests(&top))
+            check = check_of(&top, &kinds[i]);
+    tree_caller_release(&top.caller);
+    return check;
 }
 
 static void read_members(struct cli *c, const char *root, strata_landing_change *rule)
@@ -515,6 +546,11 @@ static void read_members(struct cli *c, const char *root, strata_landing_change 
         if (rule->message == NULL || strstr(own.message, "{{subject}}") != NULL)
             rule->message = own.message;
     }
+
+    /* A member's own tests may load the released version of another, and so miss the task's change. */
+    const char *check = check_of_combination(c, root);
+    if (check != NULL)
+        rule->check = check;
 }
 
 /* --- asking ----------------------------------------------------------------------------------- */
