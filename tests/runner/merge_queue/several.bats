@@ -5,6 +5,7 @@
 load ../../support/helpers
 load ../../support/run
 load ../../support/several
+load ../scheduler/run_terminal
 
 BOTH='echo 2 >lib/version; echo 2 >api/needs'
 
@@ -187,7 +188,7 @@ refuses() { # refuses REASON OPTION...
     strata init --new --name desk >/dev/null
     add_tasks 1
     agent "$BOTH"
-    yes | timeout 100 script -qec "'$STRATA' run -- '$TOP/agent'" /dev/null >"$TOP/said"
+    answering y 0 run -- "$TOP/agent"
     has "$(strata rules)" "land: api:master,lib:main"
     has "$(strata rules)" "(cd lib && make test)"
 }
