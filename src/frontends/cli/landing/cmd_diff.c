@@ -8,6 +8,7 @@
 #include "actions/output/range_output.h"
 #include "actions/output/summaries/report.h"
 #include "actions/output/tones.h"
+#include "api/commits/composed.h"
 #include "api/commits/git_span.h"
 #include "api/commits/git_tree.h"
 #include "api/commits/git_work.h"
@@ -15,6 +16,7 @@
 #include "api/internal/composed_rule.h"
 #include "api/internal/file_history.h"
 #include "api/internal/work_elsewhere.h"
+#include "base/git/git_layout.h"
 #include "base/os/file_replace.h"
 #include "base/os/this_process.h"
 #include "base/util/alloc.h"
@@ -28,7 +30,7 @@
 /* The longest character of UTF-8. */
 #define CHARACTER_SIZE_MAX 4
 /* Of Git's command, beside the spans and the person's arguments. */
-#define OWN_WORDS_MAX 24
+#define OWN_WORDS_MAX 26
 /* JSON may need six bytes for one, and an answer of the page's server has at most 16 MiB. */
 #define TEXT_SIZE_MAX 2500000
 /* Somebody waits for the diff, so a silent remote gets no longer than this. */
@@ -388,10 +390,29 @@ static void print_piece(void *arg, int stream, struct st_str bytes)
     (void)fwrite(bytes.p, 1, bytes.n, stream == 1 ? stdout : stderr);
 }
 
+/* Git takes paths as relative to its directory, but nobody is in the composed repository. So it gets the caller's
+ * folder as its worktree. Returns the directory for Git. */
+static const char *add_place(struct shown_spans *spans, const char **words, size_t *count)
+{
+    struct cli *c = spans->c;
+    struct st_composition composition;
+    char top[STRATA_PATH_SIZE];
+    bool has_paths = c->args_before_dashes < c->arg_count;
+    if (!has_paths || !st_composed_read(spans->git.cwd, &composition) ||
+        !strata_work_tree(cli_dir(c), top))
+        return spans->git.cwd;
+
+    bool is_of_task = st_exists(st_git_own_file(top, ST_MEMBERS_FILE).text);
+    words[(*count)++] = cli_format(c, "--git-dir=%s/.git", spans->git.cwd);
+    words[(*count)++] = cli_format(c, "--work-tree=%s", is_of_task ? top : composition.folder);
+    return cli_dir(c);
+}
+
 static int show_spans(struct shown_spans *spans, const char **words)
 {
     struct cli *c = spans->c;
     size_t count = 0;
+    const char *dir = add_place(spans, words, &count);
     bool is_for_program = !cli_stdout_is_terminal();
     if (is_for_program) {
         words[count++] = "-c";
@@ -411,8 +432,8 @@ static int show_spans(struct shown_spans *spans, const char **words)
         words[count++] = "--binary";
 
     add_arguments(c, true, words, count);
-    if (!is_for_program && has_controls(spans->git.cwd, words)) {
-        status = st_git_stream(spans->git.cwd, words, print_piece, NULL);
+    if (!is_for_program && has_controls(dir, words)) {
+        status = st_git_stream(dir, words, print_piece, NULL);
         (void)cli_flush(c);
         cli_note(c, "this diff has control characters, so they are spelled out, without a pager");
         return status >= 0 ? status : cli_exit(c, STRATA_IO);
@@ -424,7 +445,7 @@ static int show_spans(struct shown_spans *spans, const char **words)
     st_end_on_closed_pipe(true);
 
     add_arguments(c, false, words, count);
-    st_git_become(spans->git.cwd, words);
+    st_git_become(dir, words);
     return cli_error(c, STRATA_UNAVAILABLE, "`strata diff` needs the program git",
                      "cannot start git: %s", strerror(errno));
 }
