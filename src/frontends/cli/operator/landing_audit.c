@@ -1,6 +1,7 @@
 /* landing_audit.c - `strata audit --landing`: whether the work of the done tasks is on the target. */
 #include "actions/audit/audit_landing.h"
 #include "actions/output/task_output.h"
+#include "api/internal/composed_rule.h"
 #include "frontends/cli/operator/cli_operator.h"
 
 static const struct {
@@ -222,6 +223,12 @@ int cli_audit_landing(struct cli *c)
     ST_AUTO(audit_landing_release) struct audit_landing a = {0};
     if (cli_open(c) != 0)
         return c->status;
+
+    /* The composed history keeps a task's commits even after a reset of a repository. */
+    struct st_pathname composed;
+    if (st_composed_is_used(c->s, &composed))
+        return cli_error(c, STRATA_INVALID, "`strata show TASK` names the commit in each of them",
+                         "--landing cannot audit tasks that land in several repositories");
 
     int status = judge(c, &a);
     if (status != 0)
