@@ -4,6 +4,7 @@
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/pull_request_output.h"
 #include "actions/output/task_output.h"
+#include "api/internal/composed_rule.h"
 #include "api/internal/front_rules.h"
 #include "api/internal/landing_exceptions.h"
 #include "api/internal/merge_queue.h"
@@ -399,6 +400,9 @@ static int complete_overview(strata *s, json_t *queue, const struct st_lander *l
     if (json_array_size(queue) > 0)
         (void)out_landing_guarded(s, &guarded);
 
+    char moving[STRATA_NAME_SIZE_MAX + 1];
+    bool has_move = !lander->runs && json_array_size(queue) > 0 && st_composed_find_move(s, moving);
+
     *out = json_pack("{s:b,s:O,s:O}", "lander_runs", lander->runs, "holds", holds, "queue", queue);
     for (size_t i = 0; *out != NULL && i < json_array_size(queue); i++) {
         json_t *entry = json_array_get(queue, i);
@@ -408,7 +412,11 @@ static int complete_overview(strata *s, json_t *queue, const struct st_lander *l
             (void)json_object_set_new(entry, "request", out_json_request(&request));
 
         enum landing_obstacle obstacle = obstacle_of(*out, entry, guarded, &request);
-        (void)json_object_set_new(entry, "progress", progress_of(*out, entry, obstacle, &request));
+        bool is_interrupted = has_move && strcmp(moving, out_json_get(entry, "id")) == 0;
+        json_t *progress =
+            is_interrupted ? json_string("may have landed only in part; `strata land` completes it")
+                           : progress_of(*out, entry, obstacle, &request);
+        (void)json_object_set_new(entry, "progress", progress);
         if (obstacles != NULL)
             (void)json_object_set_new(obstacles, out_json_get(entry, "id"), json_integer(obstacle));
     }

@@ -4,6 +4,7 @@
 #include "actions/output/print_lines.h"
 #include "actions/output/remarks.h"
 #include "actions/output/task_output.h"
+#include "api/internal/composed_rule.h"
 
 #include <string.h>
 
@@ -63,6 +64,9 @@ int out_change_set(strata *s, const char *id, unsigned flags, json_t *object)
     out_change_add(change, range.spans, range.span_count);
 
     json_t *repositories = range.has_landed ? remark_repositories(s, id) : NULL;
+    struct st_pathname composed;
+    if (repositories == NULL && !range.has_landed && st_composed_is_used(s, &composed))
+        repositories = json_array();
     if (repositories != NULL)
         out_need_memory(json_object_set_new(change, "repositories", repositories) == 0);
     return STRATA_OK;
@@ -96,12 +100,14 @@ void out_put_change(FILE *f, const json_t *change, const char *id)
         return;
 
     struct out_change_size size = out_change_size(change);
-    say_put(f, "change     %s%s", size.text, size.text[0] != '\0' ? " in " : "");
+    say_put(f, "change     %s%s", size.text, size.text[0] != '\0' ? " " : "");
 
     /* None of the user's repositories has the commits of the composed one. */
     const json_t *repositories = json_object_get(change, "repositories");
     const json_t *ranges = repositories == NULL ? json_object_get(change, "ranges") : NULL;
-    if (repositories != NULL)
+    if (size.text[0] != '\0' && json_array_size(repositories) + json_array_size(ranges) > 0)
+        say_put(f, "in ");
+    if (json_array_size(repositories) > 0)
         say_put(f, "%s ", out_repository_commits(repositories).text);
     for (size_t i = 0; i < json_array_size(ranges); i++) {
         const json_t *range = json_array_get(ranges, i);

@@ -33,6 +33,12 @@ static bool is_for_signing(const struct st_landing_halt *halt)
     return st_take_text(&text, ST_PHRASE_CANNOT_SIGN);
 }
 
+static bool is_for_half_landing(const struct st_landing_halt *halt)
+{
+    struct st_str text = st_str_of(halt->text);
+    return st_take_text(&text, "task ") && strstr(text.p, ST_PHRASE_LANDED_ONLY_IN) != NULL;
+}
+
 static json_t *lock_title(const struct st_landing_halt *halt)
 {
     int size = (int)strcspn(halt->text, ",");
@@ -52,6 +58,8 @@ static json_t *title_of(const struct st_landing_halt *halt)
         return out_json_line("nothing can land on %s: the remote refuses the push", target);
     if (halt->fetch_failed)
         return out_json_line("nothing can land on %s: the remote cannot be fetched", target);
+    if (is_for_half_landing(halt))
+        return out_json_line("a task has landed in only some repositories of %s", target);
     if (is_for_signing(halt))
         return out_json_line("nothing can land on %s: " ST_PHRASE_CANNOT_SIGN, target);
     if (is_for_lock(halt))
@@ -83,6 +91,8 @@ static const char *advice_of(const struct st_landing_halt *halt)
     if (out_halt_is_for_forge(halt))
         return "check that the forge is up, and that `strata land` has a login or a token for it. "
                "No work is lost";
+    if (is_for_half_landing(halt))
+        return "remove what keeps the rest from landing, as the output says, and try again";
     if (is_for_signing(halt))
         return "unlock your signing key, then run `strata land`. No work is lost, and no attempt "
                "is used";

@@ -15,7 +15,7 @@
 #include "actions/output/summaries/diagnosis.h"
 #include "actions/output/task_story.h"
 #include "actions/tasks/job_limits.h"
-#include "base/git/git_members.h"
+#include "api/internal/composed_rule.h"
 #include "engine/causal/occurrence.h"
 
 #include <inttypes.h>
@@ -119,7 +119,8 @@ static void put_details(const struct action_call *call, const strata_task_detail
         say_line(f, "subtasks   %" PRIu64 ", of which %" PRIu64 " open", d->parts, d->open_parts);
 
     /* The line of the change names the commit of each repository. */
-    if (d->commit[0] != '\0' && !st_target_has_members(d->branch))
+    struct st_pathname composed;
+    if (d->commit[0] != '\0' && !st_composed_is_used(call->s, &composed))
         say_line(f, "commit     %s%s%s", d->commit, d->branch[0] != '\0' ? " on " : "", d->branch);
 
     out_put_field(f, "work of", d->submitted_by, strlen(d->submitted_by));

@@ -72,11 +72,18 @@ enum st_code st_composed_commit(struct st_git *g, struct st_buf *stream,
 enum st_code st_composed_find_base(struct st_git *g, const char *revision,
                                    char base[ST_OBJECT_ID_SIZE], struct st_members *members);
 
+/* Whether the work of `revision` can still be merged or reverted under `target`. ST_CONFLICT: it changes a repository
+ * that has left the rule. ST_NOT_FOUND: a repository has lost the commit on which it builds. */
+enum st_code st_composed_check_work(struct st_git *g, const char *revision, const char *target);
+
 /* The commits from an import to `head`. */
 struct st_composed_work {
     struct st_buf messages; /* each with a NUL behind it */
+    struct st_buf authors;  /* two lines for each: the name and the address */
     struct st_buf trees;    /* lines: each member's in the import, and then in each commit */
     const struct st_members *members;
+    /* For a landing: Git's identities of the users. Any other author stays. NULL: all do. */
+    const char *users;
 };
 
 /* Work with merges counts as one commit. ST_CONFLICT: it changes a file outside the members. */

@@ -62,6 +62,41 @@ enum st_code st_composed_find_base(struct st_git *g, const char *revision,
     return ST_OK;
 }
 
+/* A merge would take the files of a repository that has left for deleted, or for moved to one that has come. */
+enum st_code st_composed_check_work(struct st_git *g, const char *revision, const char *target)
+{
+    char base[ST_OBJECT_ID_SIZE];
+    struct st_members then, now;
+    if (!st_target_has_members(target) || st_members_parse(target, &now) != NULL)
+        return ST_OK;
+    if (st_composed_find_base(g, revision, base, &then) != ST_OK)
+        return g->fault->code;
+
+    ST_AUTO(st_buf_release) struct st_buf tips = st_buf_new(), found = st_buf_new();
+    ST_EACH_MEMBER (m, &then)
+        st_buf_printf(&tips, "%s\n", m->tip);
+    if (read_output(g, ST_GIT_ARGS("cat-file", "--batch-check=%(objecttype)"), st_buf_str(&tips),
+                    &found) != ST_OK)
+        return g->fault->code;
+
+    struct st_str types = st_buf_str(&found);
+    ST_EACH_MEMBER (m, &then) {
+        if (!st_str_equal(st_take_until(&types, '\n'), ST_STR("commit")))
+            return st_fail(g->fault, ST_NOT_FOUND,
+                           "its work builds on the commit %.12s of %s, which is gone; fetch it "
+                           "from the earlier clone",
+                           m->tip, m->name);
+
+        bool has_left = st_member_with_path(&now, st_path_in(m->name, ".").text) == NULL;
+        if (has_left && !st_git_ask(g, NULL, "diff-tree", "--quiet", base, revision, "--", m->name))
+            return st_fail(g->fault, ST_CONFLICT,
+                           "its work changes %s, which the rule no longer names; add that again "
+                           "with `strata rules --land`",
+                           m->name);
+    }
+    return ST_OK;
+}
+
 /* --- splitting -------------------------------------------------------------------------------- */
 
 static void ask_for_trees(const struct st_members *members, struct st_str commit,
@@ -71,7 +106,7 @@ static void ask_for_trees(const struct st_members *members, struct st_str commit
         st_buf_printf(names, "%.*s:%s\n", (int)commit.n, commit.p, m->name);
 }
 
-/* An entry of the log is "COMMIT PARENTS", a newline and the message. */
+/* An entry of the log is "COMMIT PARENTS", two lines for the author, and the message. */
 static bool is_chain(struct st_str log, struct st_str base)
 {
     for (struct st_str parent = base; log.n > 0;) {
@@ -93,6 +128,10 @@ static void list_commits(struct st_composed_work *work, struct st_str log, const
     while (log.n > 0) {
         struct st_str message = st_take_until(&log, '\0');
         struct st_str ids = st_take_until(&message, '\n');
+        struct st_str name = st_take_until(&message, '\n');
+        struct st_str address = st_take_until(&message, '\n');
+        st_buf_printf(&work->authors, "%.*s\n%.*s\n", (int)name.n, name.p, (int)address.n,
+                      address.p);
         st_buf_add_item(&work->messages, message);
         ask_for_trees(work->members, is_squashed ? st_str_of(head) : st_take_until(&ids, ' '),
                       names);
@@ -119,7 +158,7 @@ enum st_code st_composed_work_read(struct st_git *g, const char *base, const cha
                                    struct st_composed_work *work)
 {
     ST_AUTO(st_buf_release) struct st_buf log = st_buf_new(), names = st_buf_new();
-    work->messages = work->trees = st_buf_new();
+    work->messages = work->authors = work->trees = st_buf_new();
     if (strcmp(base, head) == 0)
         return ST_OK;
 
@@ -128,7 +167,7 @@ enum st_code st_composed_work_read(struct st_git *g, const char *base, const cha
                                 "--reverse",
                                 "--first-parent",
                                 "--no-show-signature",
-                                "--format=%H %P%n%B",
+                                "--format=%H %P%n%an%n%ae%n%B",
                                 head,
                                 "--not",
                                 base,
@@ -141,7 +180,7 @@ enum st_code st_composed_work_read(struct st_git *g, const char *base, const cha
         return code;
 
     list_commits(work, st_buf_str(&log), base, head, &names);
-    if (names.failed || work->messages.failed)
+    if (names.failed || work->messages.failed || work->authors.failed)
         return no_memory(g);
 
     code = read_output(g, ST_GIT_ARGS("cat-file", "--batch-check=%(objectname)"),
@@ -152,9 +191,9 @@ enum st_code st_composed_work_read(struct st_git *g, const char *base, const cha
 }
 
 struct part_walk {
-    struct st_str messages, trees;
+    struct st_str messages, authors, trees;
     size_t index, count; /* of the member, and of all */
-    struct st_str tree, message;
+    struct st_str tree, message, name, address;
 };
 
 static struct st_str take_tree(struct part_walk *walk)
@@ -170,8 +209,9 @@ static struct st_str take_tree(struct part_walk *walk)
 
 static struct part_walk walk_begin(const struct st_composed_work *work, const struct st_member *m)
 {
-    struct part_walk walk = {st_buf_str(&work->messages), st_buf_str(&work->trees),
-                             (size_t)(m - work->members->list), .count = work->members->count};
+    struct part_walk walk = {st_buf_str(&work->messages), st_buf_str(&work->authors),
+                             st_buf_str(&work->trees), (size_t)(m - work->members->list),
+                             .count = work->members->count};
     ST_ASSERT(walk.index < walk.count);
     walk.tree = take_tree(&walk);
     return walk;
@@ -182,6 +222,8 @@ static bool walk_on(struct part_walk *walk)
 {
     for (struct st_str before = walk->tree; walk->messages.n > 0;) {
         walk->message = st_take_until(&walk->messages, '\0');
+        walk->name = st_take_until(&walk->authors, '\n');
+        walk->address = st_take_until(&walk->authors, '\n');
         walk->tree = take_tree(walk);
         if (!st_str_equal(walk->tree, before))
             return true;
@@ -196,19 +238,33 @@ void st_composed_work_trees(const struct st_composed_work *work, const struct st
         st_buf_add_line(out, walk.tree);
 }
 
+/* One commit may stand for those of several members. So if its author is any of the users, each member takes its own. */
+static enum st_code commit_part(const struct st_composed_work *work, const struct part_walk *walk,
+                                struct st_git *to, char head[ST_OBJECT_ID_SIZE])
+{
+    char tree[ST_OBJECT_ID_SIZE], parent[ST_OBJECT_ID_SIZE];
+    (void)snprintf(tree, sizeof tree, "%.*s", (int)walk->tree.n, walk->tree.p);
+    memcpy(parent, head, sizeof parent);
+
+    char name[ST_PATH_SIZE], address[ST_PATH_SIZE];
+    (void)snprintf(name, sizeof name, "GIT_AUTHOR_NAME=%.*s", (int)walk->name.n, walk->name.p);
+    (void)snprintf(address, sizeof address, "GIT_AUTHOR_EMAIL=<%.*s>", (int)walk->address.n,
+                   walk->address.p);
+    bool is_user = work->users != NULL && strstr(work->users, strchr(address, '<')) != NULL;
+
+    const char *const author[] = {name, address, NULL};
+    const char *const args[] = {"commit-tree", "--no-gpg-sign", "-p", parent, tree, NULL};
+    struct st_git_call call = {args, is_user ? NULL : author, .input = walk->message};
+    return st_git_make(to, call, head);
+}
+
 enum st_code st_composed_work_split(const struct st_composed_work *work, const struct st_member *m,
                                     struct st_git *to, char head[ST_OBJECT_ID_SIZE])
 {
     enum st_code code = ST_OK;
     memcpy(head, m->tip, ST_OBJECT_ID_SIZE);
-    for (struct part_walk walk = walk_begin(work, m); code == ST_OK && walk_on(&walk);) {
-        char tree[ST_OBJECT_ID_SIZE], parent[ST_OBJECT_ID_SIZE];
-        (void)snprintf(tree, sizeof tree, "%.*s", (int)walk.tree.n, walk.tree.p);
-        memcpy(parent, head, sizeof parent);
-
-        const char *const args[] = {"commit-tree", "--no-gpg-sign", "-p", parent, tree, NULL};
-        code = st_git_make(to, (struct st_git_call){args, .input = walk.message}, head);
-    }
+    for (struct part_walk walk = walk_begin(work, m); code == ST_OK && walk_on(&walk);)
+        code = commit_part(work, &walk, to, head);
     return code;
 }
 
@@ -218,6 +274,7 @@ void st_composed_work_release(struct st_composed_work *work)
         return;
 
     st_buf_release(&work->messages);
+    st_buf_release(&work->authors);
     st_buf_release(&work->trees);
 }
 

@@ -123,8 +123,9 @@ static int check_move(strata *s, const struct st_record *r, const struct st_op *
     stored.facts.now_ms = s->log.env->wall_ms(s->log.env->ctx);
     enum strata_stage from = st_stage_of(&summary, &stored.facts);
     enum strata_stage to = stage_after(r, op, stored.facts.has_schedule);
+    bool is_taken_from_queue = from == STRATA_STAGE_LANDING && by != ST_BY_LANDER;
     if (by != 0 && st_stage_may_move(from, to, by))
-        return STRATA_OK;
+        return is_taken_from_queue ? s->queue_guard(s, op->entity) : STRATA_OK;
 
     int id_size = (int)op->entity.n - 1;
     const char *id = op->entity.p + 1;

@@ -10,6 +10,11 @@ bool st_composed_place(const strata *s, struct st_pathname *root);
 /* The same, but false unless tasks land there. */
 bool st_composed_is_used(const strata *s, struct st_pathname *root);
 
+/* False: no task is between the moves of its repositories' branches. */
+bool st_composed_find_move(const strata *s, char task[STRATA_NAME_SIZE_MAX + 1]);
+/* Only its landing finishes that move. So the task must stay in the merge queue, and keep its target. */
+int st_composed_refuse_move(strata *s, const char *task);
+
 /* Refuses a change after which the rules would ask for something that several repositories cannot do. */
 int st_composed_check_change(strata *s, const strata_landing_change *change);
 /* Checks the rules in the same way, and then sets the composed repository up, or takes it out of use. A worktree of

@@ -40,6 +40,30 @@ bool st_landing_tree_open(const strata *s, struct st_git_tree *t)
     return st_composed_is_used(s, &root) ? st_git_tree_open(root.text, t) : is_open;
 }
 
+bool st_composed_find_move(const strata *s, char task[STRATA_NAME_SIZE_MAX + 1])
+{
+    struct st_pathname root;
+    if (!st_composed_is_used(s, &root))
+        return false;
+
+    struct st_git git;
+    struct st_fault fault;
+    struct st_composed_move move;
+    st_git_init_at(&git, ST_GIT_FOR_LANDING, root.text, &fault);
+    if (st_composed_move_read(&git, &move) != ST_OK)
+        return false;
+
+    memcpy(task, move.task, sizeof move.task);
+    return true;
+}
+
+int st_composed_refuse_move(strata *s, const char *task)
+{
+    st_lib_fail(s, ST_CONFLICT, "task %s may have landed in only some of its repositories", task);
+    return st_lib_hint(s, "nothing was recorded; `strata land` completes its landing, and `strata "
+                          "undo` can then revert it");
+}
+
 /* --- what the first version cannot do --------------------------------------------------------- */
 
 static int refuse(strata *s, const char *subject, const char *reason)
@@ -172,6 +196,10 @@ static int check_rules(strata *s, const strata_landing_change *change, struct st
 
 int st_composed_check_change(strata *s, const strata_landing_change *change)
 {
+    char task[STRATA_NAME_SIZE_MAX + 1];
+    if (change->target != NULL && st_composed_find_move(s, task))
+        return st_composed_refuse_move(s, task);
+
     char folder[STRATA_PATH_SIZE];
     struct st_members members;
     int code = st_target_has_members(change->target) ? st_rules_check(s, change) : STRATA_OK;

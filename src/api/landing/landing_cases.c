@@ -184,8 +184,10 @@ static int check_landing(strata *s, void *entity)
 {
     strata_task t;
     int code = st_task_code(s, st_task_fill(s, st_str_of(entity), &t));
-    if (code != STRATA_OK || strata_task_is_landing(&t))
+    if (code != STRATA_OK)
         return code;
+    if (strata_task_is_landing(&t))
+        return s->queue_guard(s, st_str_of(entity));
     st_lib_fail(s, ST_CONFLICT, "%s is not in the merge queue", t.id);
     return st_lib_hint(s, "`strata landing list` shows the tasks that wait to land");
 }

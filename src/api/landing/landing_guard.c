@@ -8,10 +8,12 @@
  * includes finished tasks, because anyone can reopen them. And a task that has become a group is done by
  * its parts, so it gets no part that need not land, or pass a check, where it had to.
  */
+#include "api/internal/composed_rule.h"
 #include "api/landing/landing_state.h"
 
 #include "api/facts/facts.h"
 #include "base/util/hash_map.h"
+#include "base/util/text_scan.h"
 
 #include <stdio.h>
 
@@ -355,8 +357,17 @@ static int check_record(strata *s, const struct st_record *r)
     return code;
 }
 
+static int check_leaving(strata *s, struct st_str entity)
+{
+    char task[STRATA_NAME_SIZE_MAX + 1];
+    (void)st_take_text(&entity, "#");
+    bool is_moving = st_composed_find_move(s, task) && st_str_equal(entity, st_str_of(task));
+    return is_moving ? st_composed_refuse_move(s, task) : STRATA_OK;
+}
+
 void st_landing_guard_install(strata *s)
 {
     s->needs_guard = needs_guard;
     s->guard = check_record;
+    s->queue_guard = check_leaving;
 }

@@ -10,6 +10,7 @@
  * numbers. It is done only with work that takes their code off (undo_work.h). If it is cancelled, they are
  * done again (api/tasks/task_cancel_undo.h).
  */
+#include "api/commits/composed.h"
 #include "api/landing/undo_record.h"
 
 #include "api/commits/git_run_branch.h"
@@ -183,6 +184,17 @@ static bool has_come_along(struct hand_in *work, const char *branch, const strat
     return st_range_fate(work, range) != ST_RANGE_GONE;
 }
 
+static int check_repositories(struct st_undoing *u, const char *entity, const strata_range *range)
+{
+    struct st_git *git = &u->work.tree.git;
+    for (size_t i = 0; i < range->span_count; i++) {
+        if (st_composed_check_work(git, range->spans[i].to, u->work.target) != ST_OK)
+            return st_lib_fail(u->s, git->fault->code, "%s cannot be undone: %.240s", entity + 1,
+                               git->fault->message);
+    }
+    return STRATA_OK;
+}
+
 /* The new task takes its target from the place of the first. A rule of that task alone would not reach it. */
 static int check_target(struct st_undoing *u, const char *entity)
 {
@@ -204,6 +216,8 @@ static int check_target(struct st_undoing *u, const char *entity)
     if (st_take_text(&landed, "on "))
         snprintf(branch, sizeof branch, "%.*s", (int)landed.n, landed.p);
     code = st_lib_end_with(s, got);
+    if (code == STRATA_OK && st_target_has_members(branch))
+        code = check_repositories(u, entity, &range);
     if (code != STRATA_OK)
         return code;
 

@@ -82,6 +82,8 @@ int st_task_prepare_reopening(strata *s, const char *entity)
     int code = st_twins_before_reopening(s, entity);
     if (code == STRATA_OK)
         code = st_task_now(s, entity, &now);
+    if (code == STRATA_OK && strata_task_is_landing(&now.t))
+        code = s->queue_guard(s, st_str_of(entity));
     if (code != STRATA_OK)
         return code;
 
@@ -108,6 +110,8 @@ int strata_task_reopen(strata *s, const char *id, const char *reason)
         return strata_flush(s);
     if (code == STRATA_OK)
         code = st_lib_text_check(s, "reason", reason, false);
+    if (code == STRATA_OK && strata_task_is_landing(&now.t))
+        code = s->queue_guard(s, st_str_of(now.entity));
     if (code == STRATA_OK)
         code = undo_cancellation(s, &now);
     if (code == STRATA_OK)

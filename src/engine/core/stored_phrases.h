@@ -23,6 +23,8 @@
 #define ST_PHRASE_HOLDS_LOCK " holds the lock "
 /* The text of a paused merge queue begins so if the signing key is its cause. */
 #define ST_PHRASE_CANNOT_SIGN "commits cannot be signed"
+/* The text of a paused merge queue has this behind a task whose landing was interrupted. */
+#define ST_PHRASE_LANDED_ONLY_IN " has landed only in "
 
 /* The question of a task that waits under --hold-added. */
 #define ST_PHRASE_ADDED "May this new task run? Reply yes, or cancel it."

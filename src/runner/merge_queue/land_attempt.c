@@ -1,7 +1,7 @@
 /* land_attempt.c - carries out the steps of one attempt (land_steps.h), with Git and the library. */
 #include "actions/output/range_output.h"
+#include "api/commits/composed.h"
 #include "api/internal/merge_queue.h"
-#include "base/git/git_members.h"
 #include "runner/merge_queue/land_members.h"
 #include "runner/merge_queue/lander.h"
 #include "runner/worktrees/failing_target.h"
@@ -33,6 +33,7 @@ struct land_job {
     struct land_hash own_tree; /* of the commit of a task that is only checked */
     struct land_checked checked, alone; /* the result or the work; the target */
     struct land_request request;
+    const char *misfit; /* why the work no longer fits the repositories; NULL */
 };
 
 static struct land_step_event answer(enum land_answer what)
@@ -279,6 +280,16 @@ static struct land_step_event merge(struct land_job *job)
     const struct landing_options *options = job->lander->options;
     if (!land_target_fetch(g, &job->target, job->task->commit))
         return without_commit(job);
+
+    enum st_code fit = st_composed_check_work(land_root(g), job->task->commit, job->target.name);
+    if (fit == ST_CONFLICT || fit == ST_NOT_FOUND) {
+        job->misfit = land_format(g, "%s", g->fault.message);
+        return answer(LAND_UNRELATED);
+    }
+    if (fit != ST_OK) {
+        land_git_failed(g);
+        return hindered(LAND_TROUBLE);
+    }
 
     /* Without the driver, appended lines may conflict. That sends the task back, and loses nothing. */
     if (!options->set_up_merge_driver(options->arg, g->common))
@@ -605,6 +616,8 @@ static struct land_step_event end_task(struct land_job *job, enum landing_reason
 static struct land_advice advice_for(struct land_job *job, enum landing_reason reason)
 {
     const strata_landing *task = job->task;
+    if (job->misfit != NULL)
+        return (struct land_advice){job->misfit, ""};
     if (reason == LANDING_CHANGES_WANTED)
         return land_changes_text(job->lander, &job->request);
     if (reason == LANDING_CONFLICT)

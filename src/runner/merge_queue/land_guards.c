@@ -1,6 +1,8 @@
 /* land_guards.c - see land_guards.h. */
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/json.h"
 #include "api/commits/git_harm.h"
+#include "api/internal/composed_rule.h"
 #include "api/internal/front_landing.h"
 #include "api/internal/front_rules.h"
 #include "api/internal/landing_exceptions.h"
@@ -184,6 +186,18 @@ static void note_file(struct judging *j, struct land_range range, const char *he
         st_buf_add_text(&j->diff, g->out.p);
 }
 
+/* With several repositories, only the composed one has the commits of this Git command. */
+static void offer(struct judging *j, const char *what, const char *command)
+{
+    struct st_pathname composed;
+    if (st_composed_is_used(j->lander->host->s, &composed)) {
+        ST_AUTO(st_buf_release) struct st_buf place = st_buf_new();
+        out_add_shell_word(&place, composed.text);
+        command = land_format(j->git, "-C %s %s", st_buf_text(&place), command);
+    }
+    st_buf_printf(&j->diff, "%s: git %s\n", what, command);
+}
+
 static bool judge_range(struct judging *j, struct land_range range)
 {
     struct land_git *g = j->git;
@@ -206,7 +220,7 @@ static bool judge_range(struct judging *j, struct land_range range)
             continue;
 
         if (j->count == count_before)
-            st_buf_printf(&j->diff, "All changes: git diff %s %s\n", range.from, range.to);
+            offer(j, "All changes", land_format(g, "diff %s %s", range.from, range.to));
         note_file(j, range, head, path);
     }
     return true;
@@ -222,7 +236,7 @@ static bool judge_harm(struct judging *j, struct land_range change)
 
     j->may_harm = findings.n > 0;
     if (j->may_harm)
-        st_buf_printf(&j->diff, "All commits: git log -p %s..%s\n", change.from, change.to);
+        offer(j, "All commits", land_format(j->git, "log -p %s..%s", change.from, change.to));
 
     st_buf_add_str(&j->changes, st_buf_str(&findings));
     for (struct st_str rest = st_buf_str(&findings); rest.n > 0;) {

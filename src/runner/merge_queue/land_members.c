@@ -5,6 +5,7 @@
 #include "api/commits/composed.h"
 #include "api/commits/git_apply.h"
 #include "base/util/text_scan.h"
+#include "engine/core/stored_phrases.h"
 #include "runner/merge_queue/land_checkout.h"
 #include "runner/merge_queue/land_edits.h"
 #include "runner/merge_queue/lander.h"
@@ -160,11 +161,44 @@ static bool split_part(struct move *v, const struct st_composed_work *work, stru
 
     st_buf_printf(&trees, "^%s^{tree}\n", m->tip);
     out_need_memory(!trees.failed);
-    land_git_find_user(&p->git);
     struct st_git from = st_git_like(land_root(&p->git), v->git->root);
     return st_git_copy_objects(&from, st_buf_str(&trees), land_root(&p->git)) == ST_OK &&
            st_composed_work_split(work, m, land_root(&p->git), m->head) == ST_OK &&
            sign_and_note(p, m);
+}
+
+static const char *find_users(struct move *v)
+{
+    land_git_find_user(v->git);
+    const char *users = land_format(v->git, "<strata@localhost> %s", st_buf_text(&v->git->out));
+    ST_EACH_MEMBER (m, &v->journal.members) {
+        struct land_git *g = &part_of(v, m)->git;
+        land_git_find_user(g);
+        users = land_format(v->git, "%s%s", users, st_buf_text(&g->out));
+    }
+    return users;
+}
+
+/* An undo names commits of the composed repository, which no member has; see api/commits/git_span.c. */
+static void drop_composed_ids(struct st_buf *messages)
+{
+    struct st_buf kept = st_buf_new();
+    for (struct st_str rest = st_buf_str(messages); rest.n > 0;) {
+        for (struct st_str message = st_take_until(&rest, '\0'); message.n > 0;) {
+            struct st_str line = st_take_until(&message, '\n');
+            bool has_ids = st_text_starts(line, "This reverts commit ") &&
+                           memmem(line.p, line.n, ", back to ", strlen(", back to ")) != NULL;
+            if (!has_ids)
+                st_buf_printf(&kept, "%.*s\n", (int)line.n, line.p);
+        }
+        while (kept.n > 1 && memcmp(kept.p + kept.n - 2, "\n\n", 2) == 0)
+            kept.n--;
+        st_buf_add_char(&kept, '\0');
+    }
+
+    out_need_memory(!kept.failed);
+    st_buf_release(messages);
+    *messages = kept;
 }
 
 static enum land_moved split(struct move *v)
@@ -178,6 +212,9 @@ static enum land_moved split(struct move *v)
     ST_EACH_MEMBER (m, &j->members)
         if (!is_at_tip(v, m))
             return LAND_MOVE_OVERTAKEN;
+
+    drop_composed_ids(&work.messages);
+    work.users = find_users(v);
     ST_EACH_MEMBER (m, &j->members)
         if (!split_part(v, &work, m))
             return fail_in(v, m, LAND_MOVE_TROUBLE);
@@ -298,7 +335,7 @@ enum land_moved land_members_finish(struct host *h, struct land_git *g,
 
     enum land_moved finished = finish(&v);
     if (finished != LAND_MOVED)
-        land_trouble(g, "task %s has landed only in %s, and its rest waits %s", v.journal.task,
-                     landed, g->trouble);
+        land_trouble(g, "task %s" ST_PHRASE_LANDED_ONLY_IN "%s, and its rest waits %s",
+                     v.journal.task, landed, g->trouble);
     return finished;
 }

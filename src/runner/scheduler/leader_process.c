@@ -1,9 +1,11 @@
 /* leader_process.c - the leader's loop: it turns what jobs, the lander and signals do into events. */
 #include "runner/scheduler/leader_process.h"
 
+#include "actions/output/range_output.h"
 #include "actions/output/remarks.h"
 #include "api/internal/landing_exceptions.h"
 #include "api/internal/remote_ledger.h"
+#include "base/git/git_members.h"
 #include "base/os/process_link.h"
 #include "runner/clients/client.h"
 #include "runner/scheduler/unused_worktrees.h"
@@ -81,6 +83,15 @@ static bool is_wait_of_task(enum landing_reason reason)
            reason == LANDING_REQUEST_LIMIT;
 }
 
+static const char *landed_commits(struct leader_process *p, const struct landing_event *e)
+{
+    if (!st_target_has_members(e->target))
+        return e->commit;
+
+    json_auto_t *parts = remark_repositories(p->h->s, e->task);
+    return host_format(p->h, "%s", out_repository_commits(parts).text);
+}
+
 /* The screen of `run` has its own words for each kind. `work` passes on those of the lander. */
 static void show_landing(struct leader_process *p, const struct landing_event *e)
 {
@@ -90,7 +101,7 @@ static void show_landing(struct leader_process *p, const struct landing_event *e
         leader_show(p, RUN_CHECKING, e->task, is_run ? NULL : e->text);
         break;
     case LANDING_LANDED:
-        leader_show(p, RUN_LANDED, e->task, is_run ? e->commit : e->text);
+        leader_show(p, RUN_LANDED, e->task, is_run ? landed_commits(p, e) : e->text);
         break;
     case LANDING_CHECKED:
         leader_show(p, RUN_DONE, e->task, is_run ? NULL : e->text);

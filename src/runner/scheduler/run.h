@@ -43,7 +43,7 @@ enum run_event_kind {
     RUN_HANDED_IN,  /* the work is in review, or is to land */
     RUN_DONE,       /* without a landing */
     RUN_CHECKING,   /* the landing began */
-    RUN_LANDED,     /* text: the commit */
+    RUN_LANDED,     /* text: the commit, or each repository with its own */
     RUN_SENT_BACK,  /* by the check, a conflict or a review; text: why */
     RUN_RETRY,      /* the attempt failed, and another follows; text: why */
     RUN_FAILED,     /* for good; text: why */

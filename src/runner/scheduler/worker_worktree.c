@@ -1,5 +1,6 @@
 /* worker_worktree.c - where a worker's command runs: in the task's own work tree, or in the shared one. */
 #include "actions/output/remarks.h"
+#include "api/commits/composed.h"
 #include "api/internal/landing_exceptions.h"
 #include "api/internal/lost_prerequisite.h"
 #include "base/os/sandbox_relay.h"
@@ -124,6 +125,19 @@ static void tell_of_missing_sandbox(struct worker *w)
     }
 }
 
+/* The rule or the repositories may have changed since the task's earlier work. */
+static bool earlier_work_fits(struct own_tree *t)
+{
+    if (!st_target_has_members(t->target) || !task_tree_is_ready(t) || task_tree_is_outdated(t))
+        return true;
+
+    enum st_code fit = st_composed_check_work(task_git(t), "HEAD", t->target);
+    if (fit != ST_CONFLICT && fit != ST_NOT_FOUND)
+        return true; /* entering repairs a worktree that Git cannot read */
+    return tree_call_fail(&t->caller, "%s. Or drop that work: strata reopen %s --fresh",
+                          host_format(t->h, "%s", t->caller.fault.message), t->task);
+}
+
 bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice)
 {
     struct work_attempt *a = &w->attempt;
@@ -146,6 +160,9 @@ bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice
 
     /* The last job in this tree may have been killed. */
     task_tree_notice_bypass(&a->tree);
+    if (!earlier_work_fits(&a->tree))
+        return false;
+
     tree_pool_join(&a->tree);
     if (!tree_git_conclude(&a->tree.caller,
                            task_tree_enter(&a->tree, commit, a->is_review, advice)))

@@ -20,6 +20,7 @@ command_tests += {'land-harm': files('land_harm.bats')}
 command_tests += {'land-kills': files('land_kills.bats')}
 command_tests += {'land-lock': files('land_lock.bats')}
 command_tests += {'land-several': files('several.bats')}
+command_tests += {'land-several-later': files('several_later.bats')}
 command_tests += {'night-branch': files('night_branch.bats')}
 command_tests += {'night-merge': files('night_merge.bats')}
 command_tests += {'land-requests': files('land_requests.bats')}

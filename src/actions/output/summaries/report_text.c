@@ -99,7 +99,7 @@ struct out_excerpt report_work_of(const json_t *task)
     bool has_own_commit = landed[0] != '\0' && commit[0] != '\0' && strcmp(landed, "no code") != 0;
 
     const json_t *repositories = json_object_get(json_object_get(task, "change"), "repositories");
-    if (repositories != NULL)
+    if (json_array_size(repositories) > 0)
         return out_excerpt(out_repository_commits(repositories).text);
 
     char text[2 * sizeof(struct out_excerpt)];

@@ -86,6 +86,14 @@ static bool is_forge_failing(struct cli *c)
     return is_failing;
 }
 
+static const char *name_trouble(struct cli *c)
+{
+    char task[STRATA_NAME_SIZE_MAX + 1];
+    if (st_composed_find_move(c->s, task))
+        return cli_format(c, "task %s has landed in only some of its repositories", task);
+    return is_forge_failing(c) ? OUT_VIA_FAILS " fails" : "the check cannot run, or Git fails";
+}
+
 /* The exit status says why the queue is not empty. */
 static int say_what_is_left(struct cli *c, const struct landing_summary *summary)
 {
@@ -130,9 +138,8 @@ static int say_what_is_left(struct cli *c, const struct landing_summary *summary
                          "setting is not configured on this machine",
                          left.text);
     default:
-        return cli_error(
-            c, STRATA_UNAVAILABLE, "see: strata pending", "%s cannot land: %s", left.text,
-            is_forge_failing(c) ? OUT_VIA_FAILS " fails" : "the check cannot run, or Git fails");
+        return cli_error(c, STRATA_UNAVAILABLE, "see: strata pending", "%s cannot land: %s",
+                         left.text, name_trouble(c));
     }
 }
 

@@ -8,6 +8,7 @@
 
 #include "actions/output/summaries/report.h"
 #include "actions/output/task_output.h"
+#include "base/git/git.h"
 #include "base/os/file_io.h"
 #include "base/os/terminal.h"
 #include "base/util/alloc.h"
@@ -100,7 +101,7 @@ static void add_event_text(struct st_buf *out, const struct run_event *event, co
         st_buf_printf(out, " until %s", st_local_time(event->until_ms).text);
 
     struct st_str rest = st_str_of(text);
-    if (event->kind == RUN_LANDED)
+    if (event->kind == RUN_LANDED && st_object_id_valid(text))
         rest.n = MIN(rest.n, REPORT_COMMIT_SHOWN);
     if (rest.n > 0)
         st_buf_printf(out, "%s%s", is_sentence ? "" : ": ",
