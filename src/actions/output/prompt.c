@@ -331,6 +331,8 @@ static void write_check(struct st_buf *out, const struct brief_request *request)
                   ? "You are not permitted to run it. Strata runs it after you have finished"
                   : "You may run it, also with further arguments at its end",
               request->check);
+    if (request->denies_check && st_text_starts(st_str_of(request->check), "(cd "))
+        st_buf_add_text(out, "You may try the parts in parentheses one by one, without them.\n\n");
     add_block(out, "You may also run the setup again, exactly as written here", request->setup);
     if (request->target_failure == NULL)
         return;

@@ -10,6 +10,7 @@
 #include "actions/output/print_lines.h"
 #include "base/git/git_members.h"
 #include "base/pure/buffer.h"
+#include "base/util/text_scan.h"
 #include "runner/clients/client.h"
 
 #include <stdlib.h>
@@ -128,14 +129,39 @@ static void allow_part(struct headless_words *argv, const struct permission_form
     add_parts(argv, form->before, part, is_prefix ? form->after_prefix : form->after_exact);
 }
 
+/* No client accepts `(cd lib && make test)`, so we allow what is inside. */
+static struct st_str take_bare_part(struct st_str *script, bool *is_in_subshell)
+{
+    struct st_str part = headless_take_part(script);
+    if (!*is_in_subshell && st_text_starts(part, "(cd ")) {
+        *is_in_subshell = st_take_text(&part, "(");
+    } else if (*is_in_subshell && part.n > 0 && part.p[part.n - 1] == ')') {
+        *is_in_subshell = false;
+        part.n--;
+    }
+    return part;
+}
+
+static bool has_permission_syntax(const char *script)
+{
+    bool is_in_subshell = false;
+    for (struct st_str rest = st_str_of(script); rest.n > 0;) {
+        struct st_str part = take_bare_part(&rest, &is_in_subshell);
+        if (strcspn(part.p, PERMISSION_SYNTAX) < part.n)
+            return true;
+    }
+    return false;
+}
+
 static void allow_script(struct headless_words *argv, const struct permission_form *form,
                          const char *script, bool takes_arguments)
 {
-    if (script == NULL || strpbrk(script, PERMISSION_SYNTAX) != NULL)
+    if (has_permission_syntax(script))
         return;
 
+    bool is_in_subshell = false;
     for (struct st_str rest = st_str_of(script); rest.n > 0;) {
-        struct st_str part = headless_take_part(&rest);
+        struct st_str part = take_bare_part(&rest, &is_in_subshell);
         if (strspn(part.p, " \t") < part.n)
             allow_part(argv, form, part, takes_arguments);
     }

@@ -258,6 +258,11 @@ static void test_a_check_allows_only_itself(void **state)
     request.check = "make | sh";
     assert_non_null(strstr(command_of(request), "(make | sh)\n"));
 
+    request.check = "(cd lib && make test) && (cd api && npm test)";
+    assert_non_null(strstr(command_of(request), "(cd api:*)\n--allowedTools=Bash(npm test:*)\n"));
+    request.check = "(cd lib && a),Bash(rm)";
+    assert_null(strstr(command_of(request), "(rm"));
+
     request.check = "echo 'a && rm b'";
     assert_null(strstr(command_of(request), "(rm b"));
     request.check = "pytest *";
