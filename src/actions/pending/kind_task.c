@@ -4,6 +4,7 @@
 #include "actions/output/return_reason.h"
 #include "actions/output/task_output.h"
 #include "actions/pending/cases_internal.h"
+#include "api/internal/composed_rule.h"
 #include "base/os/job_note.h"
 
 #include <inttypes.h>
@@ -121,6 +122,21 @@ static bool show_reason(struct found_case *c, const char *reason)
     return parts.command_end != 0;
 }
 
+/* None of the user's repositories has a commit of the composed one. */
+static void show_commit(const strata *s, struct found_case *c, const strata_task_details *d)
+{
+    struct st_pathname composed;
+    if (d->commit[0] != '\0' && st_composed_is_used(s, &composed)) {
+        char command[STRATA_TASK_SIZE + 16];
+        (void)snprintf(command, sizeof command, "strata diff %s", d->task.id);
+        case_show(c, "diff", command);
+        return;
+    }
+
+    case_show(c, "commit", d->commit);
+    case_show(c, "branch", d->branch);
+}
+
 int task_case_describe(strata *s, struct found_case *c)
 {
     strata_task_details d = {.size = sizeof d};
@@ -139,8 +155,7 @@ int task_case_describe(strata *s, struct found_case *c)
         case_show(c, "result", d.task.result);
     case_show(c, "attempts", d.task.retries > 0 ? attempts : "");
     case_show(c, "checkpoint", failed ? d.task.checkpoint : "");
-    case_show(c, "commit", d.commit);
-    case_show(c, "branch", d.branch);
+    show_commit(s, c, &d);
     case_offer(c, failed ? failed_answers : review_answers);
 
     bool is_undo = strata_task_value(&d.task, "undoes")[0] != '\0';

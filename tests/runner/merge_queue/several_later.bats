@@ -146,6 +146,16 @@ replace_api_by_web() {
     has "$(strata show 1)" "+2 -2 (strata diff 1)"
 }
 
+@test "a pending review offers the diff, and no commit" {
+    land_in_both --review
+    add_tasks 1
+    agent "$BOTH"
+    night 1
+    try 0 pending
+    has "$output" "diff: strata diff 1"
+    [[ $output != *commit:* ]]
+}
+
 @test "a commit keeps an author who is not the user" {
     land_in_both --check true
     add_tasks 1
