@@ -4,7 +4,6 @@ core_sources += files(
   'file_verdict.c',
   'ignore_lines.c',
   'original_names.c',
-  'work_names.c',
 )
 
 library_sources += files(
@@ -12,4 +11,5 @@ library_sources += files(
   'secret_fields.c',
   'secret_formats.c',
   'secret_shapes.c',
+  'work_names.c',
 )

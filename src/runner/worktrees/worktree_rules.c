@@ -59,8 +59,8 @@ bool task_trees_find(struct host *h, struct task_trees *trees)
 
 static int add_default_sandbox(strata *s, const char *task, struct tree_rules *rules)
 {
-    const char *state = getenv(DEFAULT_SANDBOX_VARIABLE);
-    if (state == NULL || state[0] == '\0' || rules->confines || !rules->rule.lands)
+    const char *tried = getenv(DEFAULT_SANDBOX_VARIABLE);
+    if (tried == NULL || tried[0] == '\0' || rules->confines || !rules->rule.lands)
         return STRATA_OK;
 
     struct st_rule_exemptions exempt;
@@ -69,7 +69,7 @@ static int add_default_sandbox(strata *s, const char *task, struct tree_rules *r
         return code;
 
     rules->wants_default_sandbox = true;
-    rules->confines = strcmp(state, DEFAULT_SANDBOX_WORKS) == 0;
+    rules->confines = strcmp(tried, DEFAULT_SANDBOX_WORKS) == 0;
     if (rules->confines)
         rules->confine = STRATA_BUBBLEWRAP;
     return STRATA_OK;
