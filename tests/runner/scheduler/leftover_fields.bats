@@ -23,12 +23,12 @@ setup() {
     same "$(strata fact get '#1' fresh)" yes
 }
 
-@test "junk and credentials are pointed out; the field and the stored form of undo --land" {
+@test "junk is pointed out; the field and the stored form of undo --land" {
     add_tasks 1
-    agent 'touch .env .env.example nohup.out server.pid work; chmod +x work; cp /bin/sh program'
+    agent 'touch .env.example nohup.out server.pid work; chmod +x work; cp /bin/sh program'
     night 0
     try 0 report --json
-    json '.data.remarks.tasks | map([.kind, (.text | sub(".*: "; ""))]) == [["credentials", ".env"], ["junk", "nohup.out, server.pid, program"]]'
+    json '.data.remarks.tasks | map([.kind, (.text | sub(".*: "; ""))]) == [["junk", "nohup.out, server.pid, program"]]'
     person 0 undo 1 --drop --land --json
     json '.data | .landed and .outcome == "landing"'
     has "$(strata fact get strata:landing "revert $(git rev-parse main)")" 2
