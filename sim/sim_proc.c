@@ -67,6 +67,15 @@ void sim_stacks_release(void)
         munmap(spare_stacks[--spare_count], SIM_STACK_SIZE);
 }
 
+#ifdef SIM_ASAN
+/* To find a use after return, the sanitizer gives each fiber a second stack. Only the fiber itself could free that,
+ * and a killed process never runs again. */
+const char *__asan_default_options(void)
+{
+    return "detect_stack_use_after_return=0";
+}
+#endif
+
 /* The address sanitizer wants to know about stacks: these two are nothing without it. */
 static void switch_begins(struct sim_process *to)
 {
