@@ -351,6 +351,13 @@ enum st_code st_composed_move_write(struct st_git *g, const struct st_composed_m
     if (!target_is_at(&c, move->base))
         return st_fail(g->fault, ST_CONFLICT, "a target branch has moved");
 
+    /* No branch has these commits yet, and `git gc` may run before an interrupted move is finished. */
+    ST_EACH_MEMBER (m, &move->members)
+        if (code == ST_OK)
+            code = pin(g, st_path_in(c.imported.folder, "%s", m->name).text, "", m->head);
+    if (code != ST_OK)
+        return code;
+
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     st_buf_printf(&text, "Task: %s\nBase: %s\nResult: %s\n", move->task, move->base, move->result);
     st_members_write(&move->members, &text);

@@ -107,10 +107,11 @@ land_half() {
     same "$(versions)" "2 1"
 }
 
-@test "the next landing completes half of one, also on top of the user's commit" {
+@test "the next landing completes half of one, also on top of the user's commit and after git gc" {
     land_half
     echo mine >api/mine
     commit_in api Mine
+    git -C api gc -q --prune=now
     try 0 land
     same "$(subjects lib), $(subjects api)" "task 1|Begin, task 1|Mine|Begin"
     same "$(wc -l <"$EFFECTS")" 1
