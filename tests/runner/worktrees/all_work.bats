@@ -101,9 +101,9 @@ with_child() {
         "leaves out bin/deploy, lib/CMakeLists.txt, lib/Dockerfile, lib/Makefile, lib/helper.py, which Git ignores"
 }
 
-@test "a text of any name lands from a folder of the setup" {
+@test "a new text of any name lands from a folder of the setup" {
     person 0 rules --setup 'mkdir -p deploy; echo made >deploy/stamp'
-    agent 'sleep 0.05; echo text | tee deploy/Dockerfile >deploy/nginx.conf.j2; cp /bin/true deploy/program'
+    agent 'sleep 0.05; echo text | tee deploy/stamp deploy/Dockerfile >deploy/nginx.conf.j2; cp /bin/true deploy/program'
     night 0 --attempts 1
     same "$(git ls-files deploy | xargs)" "deploy/Dockerfile deploy/nginx.conf.j2"
 }

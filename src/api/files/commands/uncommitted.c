@@ -102,15 +102,16 @@ static bool is_of_setup(const struct tree_survey *v, const struct st_git_change 
     if (change->staged != '?')
         return false;
 
+    bool is_made_by_setup = st_map_get(&v->left, LEFT_UNTIL_CHANGED, st_str_of(path));
     if (!is_in_setup_folder(v, path))
-        return st_map_get(&v->left, LEFT_UNTIL_CHANGED, st_str_of(path)) &&
-               !has_changed_since_setup(v, path);
+        return is_made_by_setup && !has_changed_since_setup(v, path);
     if (st_path_is_output(path) || !has_changed_since_setup(v, path))
         return true;
 
+    /* A build rewrites the stamps and caches of its setup. */
     char head[HEAD_SIZE];
     bool is_known_kind = st_name_kind_of(st_name_of_path(path)) != ST_NAME_UNKNOWN;
-    return !is_known_kind && !read_text_head(v, path, head);
+    return !is_known_kind && (is_made_by_setup || !read_text_head(v, path, head));
 }
 
 static bool is_of_earlier_task(const struct tree_survey *v, const char *path)
