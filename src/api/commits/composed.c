@@ -148,8 +148,7 @@ static enum st_code pin_tips(struct composed *c, const struct st_composition *no
         code = pin(c->git, now->folder, c->imported.top, now->top);
 
     ST_EACH_MEMBER (m, &now->members) {
-        const struct st_member *before =
-            st_member_with_path(&c->imported.members, st_path_in(m->name, ".").text);
+        const struct st_member *before = st_member_named(&c->imported.members, m->name);
         if (code == ST_OK)
             code = pin(c->git, st_path_in(now->folder, "%s", m->name).text,
                        before != NULL ? before->tip : "", m->tip);

@@ -87,7 +87,7 @@ enum st_code st_composed_check_work(struct st_git *g, const char *revision, cons
                            "from the earlier clone",
                            m->tip, m->name);
 
-        bool has_left = st_member_with_path(&now, st_path_in(m->name, ".").text) == NULL;
+        bool has_left = st_member_named(&now, m->name) == NULL;
         if (has_left && !st_git_ask(g, NULL, "diff-tree", "--quiet", base, revision, "--", m->name))
             return st_fail(g->fault, ST_CONFLICT,
                            "its work changes %s, which the rule no longer names; add that again "
@@ -148,7 +148,7 @@ static enum st_code refuse_outside(struct st_git *g, const char *base, const cha
                                     ST_STR(""), &changed);
     for (struct st_str rest = st_buf_str(&changed); code == ST_OK && rest.n > 0;) {
         const char *name = st_take_until(&rest, '\0').p;
-        if (st_member_with_path(members, st_path_in(name, ".").text) == NULL)
+        if (st_member_named(members, name) == NULL)
             code = st_fail(g->fault, ST_CONFLICT, ST_OUTSIDE_MEMBERS, name);
     }
     return code;

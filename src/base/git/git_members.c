@@ -39,16 +39,16 @@ static const char *parse_member(struct st_str item, struct st_members *members)
     struct st_member *m = &members->list[members->count];
     struct st_str name = st_take_until(&item, ':');
     (void)st_take_text(&name, "./");
-    name.n -= name.n > 0 && name.p[name.n - 1] == '/';
+    if (name.n > 0 && name.p[name.n - 1] == '/')
+        name.n--;
     if (!copy_word(name, m->name, sizeof m->name) || !copy_word(item, m->branch, sizeof m->branch))
         return "each repository needs its folder and its branch, as in lib:main,api:master";
     if (!is_folder_name(m->name))
         return "each repository must lie directly below the workspace's folder, and have a plain "
                "name";
 
-    ST_EACH_MEMBER (earlier, members)
-        if (strcmp(earlier->name, m->name) == 0)
-            return "it names a repository twice";
+    if (st_member_named(members, m->name) != NULL)
+        return "it names a repository twice";
     members->count++;
     return NULL;
 }
@@ -91,11 +91,16 @@ bool st_members_read(struct st_str text, struct st_members *out)
     return out->count > 0;
 }
 
+static const char *id_or_dash(const char *id)
+{
+    return id[0] != '\0' ? id : "-";
+}
+
 void st_members_write(const struct st_members *members, struct st_buf *out)
 {
     ST_EACH_MEMBER (m, members)
-        st_buf_printf(out, MEMBER_KEY "%s %s %s %s\n", m->name, m->branch,
-                      m->tip[0] != '\0' ? m->tip : "-", m->head[0] != '\0' ? m->head : "-");
+        st_buf_printf(out, MEMBER_KEY "%s %s %s %s\n", m->name, m->branch, id_or_dash(m->tip),
+                      id_or_dash(m->head));
 }
 
 void st_members_field(struct st_str text, const char *key, char *out, size_t size)
@@ -116,6 +121,14 @@ bool st_members_of_worktree(const char *tree, struct st_members *out)
         out->count = 0;
     free(text);
     return has_members;
+}
+
+const struct st_member *st_member_named(const struct st_members *members, const char *name)
+{
+    ST_EACH_MEMBER (m, members)
+        if (strcmp(m->name, name) == 0)
+            return m;
+    return NULL;
 }
 
 const struct st_member *st_member_with_path(const struct st_members *members, const char *path)

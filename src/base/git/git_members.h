@@ -48,6 +48,8 @@ void st_members_field(struct st_str text, const char *key, char *out, size_t siz
 
 /* False: the worktree has none. */
 bool st_members_of_worktree(const char *tree, struct st_members *out);
+/* NULL: there is none. */
+const struct st_member *st_member_named(const struct st_members *members, const char *name);
 /* The member that has this path of the worktree; NULL. */
 const struct st_member *st_member_with_path(const struct st_members *members, const char *path);
 

@@ -545,8 +545,11 @@ static struct landing_event event_of_end(struct land_job *job, enum landing_reas
     const char *name = job->target.name;
     event.kind = LANDING_LANDED;
     event.commit = job->landed;
-    json_auto_t *parts = remark_repositories(job->lander->host->s, job->task->id);
-    if (st_target_has_members(name) && parts != NULL)
+    json_auto_t *parts = NULL;
+    if (st_target_has_members(name))
+        parts = remark_repositories(job->lander->host->s, job->task->id);
+
+    if (parts != NULL)
         event.explanation =
             land_format(job->git, "landed as %s", out_repository_commits(parts).text);
     else if (reason == LANDING_WAS_PRESENT)

@@ -458,6 +458,14 @@ static void read_project(struct codebase *p, strata_landing_change *rule)
 
 /* --- several repositories --------------------------------------------------------------------- */
 
+/* `list` may be NULL or "". */
+static const char *with_item(struct cli *c, const char *list, const char *separator,
+                             const char *item)
+{
+    bool is_first = list == NULL || list[0] == '\0';
+    return is_first ? item : cli_format(c, "%s%s%s", list, separator, item);
+}
+
 /* "lib:main,api:master", of the repositories directly below the folder. NULL: it is no such folder. */
 static const char *find_members(struct cli *c, const char *root)
 {
@@ -473,8 +481,8 @@ static const char *find_members(struct cli *c, const char *root)
             continue;
 
         st_git_tree_read_head(&tree);
-        const char *longer = cli_format(c, "%s%s%s:%s", count > 0 ? list : "", count > 0 ? "," : "",
-                                        name, tree.branch);
+        const char *member = cli_format(c, "%s:%s", name, tree.branch);
+        const char *longer = with_item(c, list, ",", member);
         strata_landing_change rule = {.size = sizeof rule, .target = longer};
         if (st_composed_check_change(c->s, &rule) == STRATA_OK) {
             list = longer;
@@ -491,8 +499,9 @@ static const char *with_command(struct cli *c, const char *all, const char *fold
 {
     if (command == NULL)
         return all;
-    return cli_format(c, "%s%s(cd %s && %s)", all != NULL ? all : "", all != NULL ? " && " : "",
-                      cli_shell_line(c, ST_GIT_ARGS(folder)), command);
+
+    const char *quoted = cli_shell_line(c, ST_GIT_ARGS(folder));
+    return with_item(c, all, " && ", cli_format(c, "(cd %s && %s)", quoted, command));
 }
 
 /* A pattern with a slash before its end is relative to the top. No exemption can name a file in a member. */
@@ -506,10 +515,11 @@ static const char *with_guards(struct cli *c, const char *all, const char *folde
 
         bool is_anchored = pattern.n > 0 && memchr(pattern.p, '/', pattern.n - 1) != NULL;
         (void)st_take_text(&pattern, "/");
-        const char *line = cli_format(c, "%s%s%.*s", is_anchored ? folder : "",
-                                      is_anchored ? "/" : "", (int)pattern.n, pattern.p);
+        const char *line = cli_format(c, "%.*s", (int)pattern.n, pattern.p);
+        if (is_anchored)
+            line = cli_format(c, "%s/%s", folder, line);
         if (!st_text_lists(st_str_of(all), '\n', st_str_of(line)))
-            all = cli_format(c, "%s%s%s", all, all[0] != '\0' ? "\n" : "", line);
+            all = with_item(c, all, "\n", line);
     }
     return all;
 }
