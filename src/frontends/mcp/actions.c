@@ -30,9 +30,17 @@ void mcp_action_begin(struct mcp_call *call, const char *name, struct action_cal
 void mcp_pass(const struct mcp_call *call, const char *argument, struct action_call *action,
               const char *param)
 {
+    if (action->error.code != STRATA_OK)
+        return;
     for (size_t i = 0; i < action->param_count; i++)
         if (strcmp(action->params[i]->name, param) == 0)
             action_give_json(action, param, mcp_argument(call, argument));
+
+    /* The message names the action's parameter, which the tool calls something else. */
+    if (action->error.code != STRATA_OK && strcmp(argument, param) != 0) {
+        const char *named = action_format(action, "%s: %s", argument, action->error.message);
+        (void)snprintf(action->error.message, sizeof action->error.message, "%s", named);
+    }
 }
 
 /* --- errors ----------------------------------------------------------------------------------- */
@@ -89,11 +97,44 @@ static void put_hint(FILE *f, const struct action_error *error)
         (void)fputs(" (on a command line; else ask the operator)", f);
 }
 
+/* Whether the message has the value, or an element of it, as a word or in quotes. */
+static bool quotes(const char *message, const json_t *value)
+{
+    for (size_t i = 0; i < json_array_size(value); i++)
+        if (quotes(message, json_array_get(value, i)))
+            return true;
+
+    const char *text = json_string_value(value);
+    if (text == NULL || text[0] == '\0')
+        return text != NULL && strstr(message, "''") != NULL;
+
+    for (const char *at = strstr(message, text); at != NULL; at = strstr(at + 1, text)) {
+        bool begins = at == message || strchr(" '", at[-1]) != NULL;
+        if (begins && strchr(" ',:", at[strlen(text)]) != NULL)
+            return true;
+    }
+    return false;
+}
+
+/* The library knows only the value that it refuses. A model also needs to know where it has given that. */
+static void put_arguments(struct mcp_call *call, const struct action_error *error)
+{
+    if (error->code != STRATA_INVALID && error->code != STRATA_NOT_FOUND)
+        return;
+
+    const char *name;
+    json_t *value;
+    json_object_foreach((json_t *)(uintptr_t)call->arguments, name,
+                        value) if (quotes(error->message, value))(void)
+        fprintf(mcp_say(call), " (argument %s)", name);
+}
+
 static int refuse(struct mcp_call *call, const struct action_error *error)
 {
     char message[ACTION_MESSAGE_SIZE];
     out_clean(error->message, message, sizeof message);
     mcp_refuse(call, "%s", message[0] != '\0' ? message : strata_code_name(error->code));
+    put_arguments(call, error);
     put_hint(mcp_say(call), error);
     return MCP_REFUSED;
 }

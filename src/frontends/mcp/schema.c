@@ -198,24 +198,36 @@ static bool check_object(const struct check *c, const struct field_path *outer,
     return true;
 }
 
-/* --- numbers as strings ----------------------------------------------------------------------- */
+/* --- what models write ------------------------------------------------------------------------ */
+
+static bool is_empty_string(const json_t *v)
+{
+    return json_is_string(v) && json_string_length(v) == 0;
+}
+
+static void soften_strings(json_t *array)
+{
+    for (size_t i = json_array_size(array); i-- > 0;) {
+        const json_t *item = json_array_get(array, i);
+        if (json_is_integer(item))
+            (void)json_array_set_new(array, i, json_sprintf("%lld", json_integer_value(item)));
+        else if (is_empty_string(item))
+            (void)json_array_remove(array, i);
+    }
+}
 
 void mcp_soften(const struct mcp_field *fields, json_t *arguments)
 {
-    size_t i;
-    json_t *item;
     for (const struct mcp_field *f = fields; f->name != NULL; f++) {
         json_t *v = json_object_get(arguments, f->name);
-        if (f->type == MCP_STRING && json_is_integer(v))
+        bool is_filler = f->optional && !f->may_be_empty && is_empty_string(v);
+        if (is_filler)
+            (void)json_object_del(arguments, f->name);
+        else if (f->type == MCP_STRING && json_is_integer(v))
             (void)json_object_set_new(arguments, f->name,
                                       json_sprintf("%lld", json_integer_value(v)));
-        if (f->type != MCP_ARRAY || f->fields != NULL)
-            continue;
-        json_array_foreach(v, i, item)
-        {
-            if (json_is_integer(item))
-                (void)json_array_set_new(v, i, json_sprintf("%lld", json_integer_value(item)));
-        }
+        else if (f->type == MCP_ARRAY && f->fields == NULL)
+            soften_strings(v);
     }
 }
 

@@ -19,13 +19,14 @@ struct mcp_field {
     const struct mcp_field *fields; /* of the objects in an array; NULL: strings */
     const char *const *choices;     /* of a string; ends with NULL */
     long long max;                  /* of an integer, from 0; 0: no bound */
+    bool may_be_empty; /* of an optional string: "" can be a value, so the tool decides */
 };
 
 /* {"type":"object",...}; a new reference, NULL when memory ran out. */
 json_t *mcp_schema(const struct mcp_field *fields);
 
-/* Whole numbers among the arguments (NULL: none) where the table has a string, or an array of them,
- * become their digits: models write {"id": 15} and {"value": 8080}. */
+/* Reads the arguments (NULL: none) as models mean them. They write {"id": 15} for a string, so a whole number
+ * becomes its digits. They also fill what they do not need with "", so that is removed from optional ones. */
 void mcp_soften(const struct mcp_field *fields, json_t *arguments);
 
 /* Whether the arguments (NULL: none) are as the table says; else why not, as a sentence that names

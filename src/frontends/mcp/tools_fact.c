@@ -14,10 +14,11 @@ static const char *const modes[] = {"set", "add", "remove", "unset", NULL};
 const struct mcp_field fact_set_input[] = {
     {"entity", .type = MCP_STRING},
     {"attribute", .type = MCP_STRING},
-    {"value", MCP_STRING, .optional = true},
+    {"value", MCP_STRING, .optional = true, .may_be_empty = true},
     {"mode", MCP_STRING, .optional = true, .choices = modes,
      .about = "set replaces (default); add, remove: one of several values"},
-    {"expect", MCP_STRING, .optional = true, .about = "only if this is the value now"},
+    {"expect", MCP_STRING, .optional = true, .about = "only if this is the value now",
+     .may_be_empty = true},
     {"link", MCP_BOOLEAN, .optional = true, .about = "value names an entity"},
     {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
@@ -126,6 +127,8 @@ static int refuse_unexpected(struct mcp_call *call, const struct fact_writing *w
     } else {
         (void)fputs(" has no such value now", f);
     }
+    if (mcp_text(call, "expect")[0] == '\0')
+        return mcp_refuse(call, ", and expect is empty. To replace this value, give it in expect.");
     return mcp_refuse(call, ". Decide with this in mind.");
 }
 
@@ -142,6 +145,13 @@ static int refuse_write(struct mcp_call *call, const struct action_call *action)
     return mcp_action_refuse(call, action);
 }
 
+static bool has_value(const struct mcp_call *call)
+{
+    strata_attribute now;
+    return strata_fact_get(call->agent->s, mcp_text(call, "entity"), mcp_text(call, "attribute"), 0,
+                           &now) != STRATA_NOT_FOUND;
+}
+
 int tool_fact_set(struct mcp_call *call)
 {
     const char *mode = mcp_text(call, "mode");
@@ -153,7 +163,9 @@ int tool_fact_set(struct mcp_call *call)
         return mcp_refuse(call, "fact_set: value is missing. Nothing was done.");
 
     bool is_about_member = !unsets && strcmp(name, "fact set") != 0;
-    if (is_about_member && mcp_text(call, "expect") != NULL)
+    const char *expect = mcp_text(call, "expect");
+    bool expects_empty = expect != NULL && expect[0] == '\0';
+    if (is_about_member && expect != NULL && !expects_empty)
         return mcp_refuse(call, "only a single set or unset can expect a value");
 
     ST_AUTO(action_release) struct action_call action;
@@ -162,7 +174,12 @@ int tool_fact_set(struct mcp_call *call)
     mcp_pass(call, "attribute", &action, "attribute");
     mcp_pass(call, "value", &action, "value");
     mcp_pass(call, "link", &action, "link");
-    mcp_pass(call, "expect", &action, "expect");
+
+    /* An empty `expect` may be a filler, or a guard. Both allow the write if there is no value to lose. */
+    if (expects_empty && !unsets && !is_about_member && !has_value(call))
+        action_give_json(&action, "expect_absent", json_true());
+    else if (!is_about_member)
+        mcp_pass(call, "expect", &action, "expect");
     if (action_run(&action) != STRATA_OK)
         return refuse_write(call, &action);
 

@@ -39,7 +39,7 @@ const struct mcp_field plan_input[] = {
     {"id", .type = MCP_STRING},
     {"action", MCP_STRING, .choices = changes},
     {"text", MCP_STRING, .optional = true},
-    {"for", MCP_STRING, .optional = true},
+    {"for", MCP_STRING, .optional = true, .may_be_empty = true},
     {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };
@@ -379,14 +379,11 @@ static const struct task_step *step_of(const struct mcp_call *call)
     return &steps[i];
 }
 
-/* Models fill arguments that they do not need with "". In a reopening, that would take the task
- * from its agent, or be refused as an empty comment. So there it counts as not given. */
-static void pass_if_meant(const struct mcp_call *call, const char *argument,
-                          struct action_call *action, const char *param)
+/* An empty name takes a task from its agent. So it is meant only in an assignment. */
+static bool names_agent(const struct mcp_call *call)
 {
-    bool is_filler = action_is(action, "reopen") && argument_is(call, argument, "");
-    if (param != NULL && !is_filler)
-        mcp_pass(call, argument, action, param);
+    bool is_filler = argument_is(call, "for", "") && !argument_is(call, "action", "assign");
+    return mcp_text(call, "for") != NULL && !is_filler;
 }
 
 /* Returns the number of the task, by which the session knows its claims. */
@@ -395,8 +392,10 @@ static const char *begin_step(struct mcp_call *call, const struct task_step *ste
 {
     mcp_action_begin(call, step->action, action);
     mcp_pass(call, "id", action, "id");
-    pass_if_meant(call, "text", action, step->text_param);
-    pass_if_meant(call, "for", action, "for");
+    if (step->text_param != NULL)
+        mcp_pass(call, "text", action, step->text_param);
+    if (names_agent(call))
+        mcp_pass(call, "for", action, "for");
     return action_task_number(action, mcp_text(call, "id"));
 }
 
@@ -444,7 +443,7 @@ int tool_update(struct mcp_call *call)
     if (keeps_claim && mcp_text(call, "text") == NULL)
         return mcp_refuse(call, "update: a checkpoint needs text. Nothing was done.");
 
-    bool asks = mcp_text(call, "ask") != NULL && !argument_is(call, "ask", "");
+    bool asks = mcp_text(call, "ask") != NULL;
     if (asks && !argument_is(call, "action", "release"))
         return mcp_refuse(call, "update: ask goes with the action release. Nothing was done.");
 
@@ -493,7 +492,7 @@ int tool_plan(struct mcp_call *call)
 
     bool hands_off = action_is(&action, "handoff");
     bool needs_agent = hands_off || action_is(&action, "assign");
-    if (needs_agent && mcp_text(call, "for") == NULL)
+    if (needs_agent && !names_agent(call))
         return mcp_refuse(call, "plan: name the agent in the argument for. Nothing was done.");
 
     /* Without a text, `comment` would list the comments, and `reject` would advise a command. */

@@ -209,6 +209,44 @@ class Session(unittest.TestCase):
         self.assertIn("set, add, remove, unset", s.text("fact_set", entity="a", attribute="b", value="c", mode="put"))
         self.assertEqual(json.loads(self.cli("fact", "list", "--json"))["data"]["facts"], [])
 
+    def test_an_empty_optional_argument_is_absent(self):
+        s = self.start()
+        schemas = {tool["name"]: tool["inputSchema"] for tool in s.request("tools/list")["result"]["tools"]}
+        calls = [("prime", {}), ("add", {"title": "tea", "after": [""]}), ("add", {"title": "milk"}), ("next", {}),
+                 ("update", {"id": "1", "action": "done"}), ("plan", {"id": "2", "action": "cancel"}),
+                 ("plan", {"id": "2", "action": "reopen"}), ("fact_set", {"entity": "a", "attribute": "b", "value": "c"}),
+                 ("fact_set", {"entity": "a", "attribute": "set", "value": "c", "mode": "add"}),
+                 ("fact_search", {"words": "c"}), ("fact_search", {"entity": "a"}), ("message", {}),
+                 ("message", {"to": "ann", "text": "hello"}), ("once_begin", {"key": "k", "what": "mail"}),
+                 ("once_report", {"key": "k", "outcome": "done"}), ("reserve", {"path": "notes.md"})]
+        self.assertEqual({name for name, _ in calls}, set(schemas))
+        for name, given in calls:
+            result = s.tool(name, **dict.fromkeys(schemas[name]["properties"], "") | given)
+            self.assertFalse(result["isError"], (name, result))
+
+    def test_an_empty_argument_stays_where_it_has_a_meaning(self):
+        s = self.start()
+        s.tool("fact_set", entity="a", attribute="b", value="kept")
+        self.assertIn("expect is empty", s.text("fact_set", entity="a", attribute="b", value="lost", expect=""))
+        self.assertIn("replaced kept", s.text("fact_set", entity="a", attribute="b", value=""))
+        self.assertFalse(s.tool("fact_set", entity="a", attribute="b", value="c", expect="")["isError"])
+
+        s.tool("add", title="tea", **{"for": "bob"})
+        s.tool("plan", id="1", action="assign", **{"for": ""})
+        self.assertIn("Task 1", s.text("next"))
+
+    def test_an_error_names_its_argument(self):
+        s = self.start()
+        s.tool("add", title="tea")
+        for name, argument, value, given in (
+            ("add", "parent", "99", {"title": "x", "after": ["1"]}), ("add", "after", ["1", "zz"], {"title": "x"}),
+            ("add", "for", "a b", {"title": "x"}), ("add", "every", "zz", {"title": "x"}), ("next", "id", "zz", {}),
+            ("update", "id", "", {"action": "done"}), ("message", "answers", "99", {"to": "ann", "text": "x"}),
+            ("message", "read", ["99"], {}), ("reserve", "path", "../x", {}),
+        ):
+            self.assertRegex(s.text(name, **given, **{argument: value}), rf"^[^(]*\(argument {argument}\)(?! \(argument)")
+        self.assertRegex(s.text("update", id="1", action="checkpoint", text="x" * 70000), "^text: ")
+
     def test_a_whole_number_may_stand_for_a_text(self):
         s = self.start()
         self.assertEqual(s.text("fact_set", entity="api", attribute="port", value=8080), "api port = 8080")
