@@ -98,6 +98,8 @@ bool st_remote_ledger_return(const char *state_dir);
 /* The hidden command that calls st_background_run(), and its program. The default is on the PATH. */
 #define ST_BACKGROUND_COMMAND "ledger-background"
 void st_background_set_program(bool (*find)(char *path));
+/* If that process runs, makes it end, and starts one of this program. */
+void st_background_replace(strata *s);
 /* For a command that syncs: its writes do not start that process, since the sync sends them. */
 void st_background_leave_to_sync(strata *s);
 /* Ends that. If the sync has left such writes unsent, it starts the process. */

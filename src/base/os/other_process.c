@@ -5,6 +5,8 @@
 
 #include <errno.h>
 #include <signal.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 struct st_process_name st_process_name_of(uint32_t id)
 {
@@ -67,4 +69,21 @@ static void visit_if_in_directory(void *arg, pid_t id)
 void st_process_each_in(const char *directory, void (*visit)(void *arg, uint32_t id), void *arg)
 {
     st_os_each_process(visit_if_in_directory, &(struct directory_search){directory, visit, arg});
+}
+
+static void end_if_child(void *argument, pid_t id)
+{
+    if (id <= 0 || st_process_parent((uint32_t)id) != (uint32_t)getpid())
+        return;
+
+    char words[ST_PATH_SIZE + 64] = "";
+    (void)st_process_arguments((uint32_t)id, words, sizeof words - 2);
+    const char *first = words + strlen(words) + 1;
+    if (strcmp(first, *(const char **)argument) == 0 && kill(id, SIGTERM) == 0)
+        (void)waitpid(id, NULL, 0);
+}
+
+void st_inherited_children_end(const char *argument)
+{
+    st_os_each_process(end_if_child, (void *)&argument);
 }

@@ -22,6 +22,9 @@ uint32_t st_process_parent(uint32_t id);
 bool st_process_runs_program(uint32_t id, const char *program);
 /* Visits the processes that have this working directory, given as a path without links. */
 void st_process_each_in(const char *directory, void (*visit)(void *arg, uint32_t id), void *arg);
+/* A process keeps its children when it executes another program. This asks those with the given first argument to
+ * end, and waits for them. */
+void st_inherited_children_end(const char *argument);
 
 /* --- what each system has to provide ---------------------------------------------------------- */
 

@@ -411,6 +411,7 @@ static int watch(struct syncing *y, uint64_t interval_ms)
     out_need_memory(y->errors != NULL);
     (void)strata_work_tree(y->c->dir, y->tree.text);
     y->sender = notify_program();
+    notify_end_inherited();
     y->watching = true;
     for (size_t i = 0; i < y->count; i++) {
         y->services[i] = st_sync_service_new(y->remotes[i], interval_ms, y->c->wait_ms);

@@ -10,6 +10,8 @@
 
 /* The program that sends: the one that is running. */
 struct st_pathname notify_program(void);
+/* For the start of a service: ends the senders that the program before an upgrade has left in this process. */
+void notify_end_inherited(void);
 /* Starts the sender, unless it runs. Does not wait. The sender ends with this process. */
 void notify_start(const char *program, const char *tree, const char *state_dir);
 /* For a service that gives up: ends the sender, and waits until all that is due has been tried. */

@@ -1,6 +1,7 @@
 /* notify_main.c - the sender's process. */
 #include "actions/machine/notify_stop.h"
 #include "actions/output/escapes_and_times.h"
+#include "base/os/other_process.h"
 #include "base/os/process.h"
 #include "base/os/this_process.h"
 #include "frontends/notify/notify.h"
@@ -129,6 +130,12 @@ struct st_pathname notify_program(void)
     struct st_pathname own = {""};
     (void)st_program_path(own.text);
     return own;
+}
+
+void notify_end_inherited(void)
+{
+    ST_ASSERT(!started);
+    st_inherited_children_end(SENDER);
 }
 
 void notify_start(const char *program, const char *tree, const char *state_dir)

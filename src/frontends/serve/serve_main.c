@@ -30,6 +30,7 @@ static void *report_changes(void *arg)
 {
     struct serve *server = arg;
     struct st_file_watch watch = {0};
+    notify_end_inherited();
     for (;;) {
         json_auto_t *targets = notify_targets(&server->link);
         if (json_array_size(targets) > 0)

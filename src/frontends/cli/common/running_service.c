@@ -1,6 +1,7 @@
 /* running_service.c - see running_service.h. */
 #include "frontends/cli/common/running_service.h"
 
+#include "api/internal/remote_ledger.h"
 #include "base/os/file_replace.h"
 #include "base/os/process.h"
 #include "base/util/text_scan.h"
@@ -44,6 +45,28 @@ static void write_note(struct running_service *service, enum service_health heal
     service->note = note;
 }
 
+static struct service_report read_note(struct cli *c)
+{
+    char text[NOTE_SIZE_MAX], program[ST_PATH_SIZE];
+    (void)st_file_head(state_file(c, NOTE_FILE).text, text, sizeof text);
+    struct st_str rest = st_str_of(text);
+    struct st_str version = st_take_until(&rest, '\n');
+    struct st_str mark = st_take_until(&rest, '\n');
+    struct st_str number = st_take_until(&rest, '\n');
+    struct st_str error = st_take_until(&rest, '\n');
+
+    uint64_t health = SERVICE_STARTING;
+    (void)st_take_digits(&number, SERVICE_FAILS, &health);
+    const char *own_mark =
+        st_program_path(program) ? cli_format(c, "%016" PRIx64, mark_of(program)) : "";
+    return (struct service_report){
+        .is_running = true,
+        .is_older = version.n > 0 && st_version_is_older(version, st_str_of(strata_version())),
+        .is_this_program = st_str_equal(mark, st_str_of(own_mark)),
+        .health = (enum service_health)health,
+        .error = cli_format(c, "%.*s", (int)error.n, error.p)};
+}
+
 /* Whoever finds the lock taken reads the note, so that comes first. */
 void running_service_begin(struct running_service *service, struct cli *c)
 {
@@ -52,6 +75,12 @@ void running_service_begin(struct running_service *service, struct cli *c)
         service->program_mark = mark_of(service->program);
     else
         service->program[0] = '\0';
+
+    /* The process that renews leases stays while any is held, which may be for weeks. */
+    bool follows_upgrade =
+        st_exists(state_file(c, NOTE_FILE).text) && !read_note(c).is_this_program;
+    if (follows_upgrade)
+        st_background_replace(c->s);
 
     write_note(service, SERVICE_STARTING, "");
     service->lock = st_file_lock_shared(state_file(c, NOTE_FILE).text);
@@ -73,27 +102,8 @@ void running_service_note_round(struct running_service *service, const char *err
 
 struct service_report running_service_report(struct cli *c)
 {
-    if (!st_file_is_locked(state_file(c, NOTE_FILE).text))
-        return (struct service_report){0};
-
-    char text[NOTE_SIZE_MAX], program[ST_PATH_SIZE];
-    (void)st_file_head(state_file(c, NOTE_FILE).text, text, sizeof text);
-    struct st_str rest = st_str_of(text);
-    struct st_str version = st_take_until(&rest, '\n');
-    struct st_str mark = st_take_until(&rest, '\n');
-    struct st_str number = st_take_until(&rest, '\n');
-    struct st_str error = st_take_until(&rest, '\n');
-
-    uint64_t health = SERVICE_STARTING;
-    (void)st_take_digits(&number, SERVICE_FAILS, &health);
-    const char *own_mark =
-        st_program_path(program) ? cli_format(c, "%016" PRIx64, mark_of(program)) : "";
-    return (struct service_report){
-        .is_running = true,
-        .is_older = version.n > 0 && st_version_is_older(version, st_str_of(strata_version())),
-        .is_this_program = st_str_equal(mark, st_str_of(own_mark)),
-        .health = (enum service_health)health,
-        .error = cli_format(c, "%.*s", (int)error.n, error.p)};
+    bool is_running = st_file_is_locked(state_file(c, NOTE_FILE).text);
+    return is_running ? read_note(c) : (struct service_report){0};
 }
 
 /* --- upgrades --------------------------------------------------------------------------------- */

@@ -43,15 +43,14 @@ enum cluster_kept cluster_keep(const char *program, const char *tree, const char
          idle_ms += LOOK_MS) {
         struct st_process child = {.kind = ST_PROCESS_DETACHED, .argv = argv};
         if (machine_is_named(state_dir) && st_process_start(&child)) {
-            bool updated = false;
-            while (!st_process_ended(&child) && !(updated = was_updated(program, &running)))
+            while (!st_process_ended(&child) && !was_updated(program, &running))
                 st_sleep_ms(LOOK_MS);
             st_process_stop(&child, false);
             st_process_finish(&child);
-            if (updated)
-                return CLUSTER_HAS_NEW_PROGRAM;
             idle_ms = 0;
         }
+        if (was_updated(program, &running))
+            return CLUSTER_HAS_NEW_PROGRAM;
         st_sleep_ms(LOOK_MS);
     }
     return CLUSTER_IS_OVER;

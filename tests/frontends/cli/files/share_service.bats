@@ -41,6 +41,32 @@ begin() {
     patiently reaches_hub 'after the upgrade'
 }
 
+processes() { # processes WORD: the programs of those that have this word and this test's state among their arguments
+    local pid
+    for pid in $(pgrep -f -- "$1 .*$TOP/a/"); do
+        readlink "/proc/$pid/exe"
+    done
+}
+
+only_runs_new() { # only_runs_new WORD
+    [ "$(processes "$1")" = "$STRATA" ]
+}
+
+@test "after an upgrade, neither the old sender nor the old renewer of leases is left" {
+    begin
+    strata -C a lock printer -- sh -c "until [ -e '$TOP/end' ] || [ ! -e '$TOP' ]; do sleep 0.2; done" 3>&- &
+    patiently only_runs_new --notify
+    patiently only_runs_new ledger-background
+
+    install_program "$built"
+    echo '- wakes the service' >>a/notes.md
+    patiently runs_installed_program
+    patiently only_runs_new --notify
+    patiently only_runs_new ledger-background
+    touch end
+    wait $!
+}
+
 @test "share renews the service of another program, with its settings and without a step" {
     begin
     try 0 -C a sync origin --unit --watch 7m --wait 90s
