@@ -93,6 +93,9 @@ void replica_git_case_describe(struct found_case *c);
 #define CASE_FORMAT_SUBJECT "format"
 int format_case_find(struct case_search *all);
 void format_case_describe(struct found_case *c);
+/* Those with a "notice" in the evidence. */
+int notice_cases_find(struct case_search *all);
+void notice_case_describe(struct found_case *c);
 
 int stranded_cases_find(struct case_search *all);
 int stranded_case_describe(strata *s, struct found_case *c);

@@ -72,6 +72,8 @@ int replica_cases_find(struct case_search *all)
         code = add_if_clock_differs(all);
     if (code == STRATA_OK)
         code = replica_git_cases_find(all);
+    if (code == STRATA_OK)
+        code = notice_cases_find(all);
     if (code == STRATA_OK && !all->ledger_damaged)
         code = format_case_find(all);
     return code == STRATA_OK ? st_replicas_overdue_each(all->s, add_overdue, all) : code;
@@ -145,6 +147,11 @@ int replica_case_describe(strata *s, struct found_case *c)
     if (strcmp(c->subject, CASE_FORMAT_SUBJECT) == 0) {
         int code = show_own_state(s, c);
         format_case_describe(c);
+        return code;
+    }
+    if (json_object_get(c->evidence, "notice") != NULL) {
+        int code = show_own_state(s, c);
+        notice_case_describe(c);
         return code;
     }
     if (strncmp(c->subject, "git-", 4) == 0) {

@@ -19,6 +19,7 @@ program_sources += files(
   'kind_landing.c',
   'kind_late_done.c',
   'kind_missed_period.c',
+  'kind_notice.c',
   'kind_operation.c',
   'kind_outdated.c',
   'kind_pull_request.c',

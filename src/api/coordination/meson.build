@@ -23,6 +23,7 @@ library_sources += files(
   'operations_decide.c',
   'operations_describe.c',
   'operations_read.c',
+  'operator_notices.c',
   'period_keys.c',
   'releases.c',
   'remote_ledger_use.c',

@@ -38,3 +38,18 @@ void st_file_make_owner_only(const char *path)
     if (lstat(path, &st) == 0 && (st.st_mode & 077) != 0)
         (void)fchmodat(AT_FDCWD, path, st.st_mode & 0700, AT_SYMLINK_NOFOLLOW);
 }
+
+void st_file_set_mtime(const char *path, int64_t time_ns)
+{
+    const struct timespec times[] = {
+        {.tv_nsec = UTIME_OMIT},
+        {.tv_sec = time_ns / 1000000000, .tv_nsec = time_ns % 1000000000},
+    };
+    (void)utimensat(AT_FDCWD, path, times, AT_SYMLINK_NOFOLLOW);
+}
+
+bool st_file_has_other_names(const char *path)
+{
+    struct stat st;
+    return lstat(path, &st) == 0 && S_ISREG(st.st_mode) && st.st_nlink > 1;
+}

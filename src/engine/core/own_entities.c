@@ -57,6 +57,7 @@ const struct st_own_entity st_own_entities[] = {
     {ST_DELETIONS_ENTITY, ST_WRITTEN_LOCALLY, .searched = true},
     {ST_LATE_RESULTS_ENTITY, ST_WRITTEN_LOCALLY, .searched = true},
     {ST_MISSED_PERIODS_ENTITY, ST_WRITTEN_LOCALLY, .searched = false},
+    {ST_NOTICES_ENTITY, ST_WRITTEN_LOCALLY, .searched = false},
     {ST_REPLICAS_ENTITY, ST_WRITTEN_LOCALLY, .searched = false},
     {
         ST_ARCHIVE_ENTITY,

@@ -63,6 +63,8 @@
 #define ST_LATE_RESULTS_ENTITY "strata:late-results"
 /* An attribute for the key of each period in which a call did not reach the ledger. */
 #define ST_MISSED_PERIODS_ENTITY "strata:missed-periods"
+/* An attribute KIND-CHECKSUM for each notice to an operator. Its value is the title, a newline, and the advice. */
+#define ST_NOTICES_ENTITY "strata:notices"
 /* Which replicas have a sync service, and which may be off; see api/internal/replica_states.h. */
 #define ST_REPLICAS_ENTITY "strata:replicas"
 /* The rule by which ephemeral clones archive; see api/storage/archiving_by_jobs.h. */

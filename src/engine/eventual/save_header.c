@@ -11,6 +11,7 @@ static const char *const flag_words[] = {"continues", "anew",    "restored",   "
                                          "typed",     "appended"};
 #define FLAG_COUNT (sizeof flag_words / sizeof *flag_words)
 #define UNDOES     "undoes:"
+#define SAVED      "saved:"
 #define AS         "as:"
 #define COMMIT     "commit:"
 #define BY         "by:"
@@ -38,6 +39,10 @@ struct st_op st_save_header_op(const struct st_save_header *header, struct st_bu
     if (header->undone_ms != 0) {
         st_buf_add_text(text, " " UNDOES);
         st_buf_add_u64(text, header->undone_ms);
+    }
+    if (header->saved_ms != 0) {
+        st_buf_add_text(text, " " SAVED);
+        st_buf_add_u64(text, header->saved_ms);
     }
     if (header->merged_ms != 0) {
         st_buf_add_text(text, " " AS);
@@ -86,6 +91,8 @@ static bool parse(const struct st_op *op, struct st_save_header *out)
                 header.flags |= 1U << i;
         if (st_take_text(&word, UNDOES))
             (void)st_take_decimal(&word, ST_U53_MAX, &header.undone_ms);
+        if (st_take_text(&word, SAVED))
+            (void)st_take_decimal(&word, ST_U53_MAX, &header.saved_ms);
         bool has_time =
             st_take_text(&word, AS) && st_take_decimal(&word, ST_U53_MAX, &header.merged_ms);
         if (has_time && st_take_text(&word, ":") && word.n == 16)

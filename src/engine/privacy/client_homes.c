@@ -11,7 +11,7 @@ const struct st_home_row st_home_rows[ST_HOME_KINDS] = {
         "OpenClaw", "HOME/.openclaw OPENCLAW_STATE_DIR", "*/.openclaw",
         .hints = "openclaw.json+agents/main openclaw.json+workspace/AGENTS.md "
                  "openclaw.json+workspace/SOUL.md openclaw.json+workspace/MEMORY.md",
-        .shared = "workspace workspace-* skills",
+        .shared = "workspace workspace-* skills agents/*/agent/workshop-skills",
         .sessions = "agents sessions", .schedules = "cron", .configuration = "openclaw.json*"},
     [ST_HOME_HERMES] = {
         "Hermes Agent", "HOME/.hermes HERMES_HOME", "*/.hermes",

@@ -57,6 +57,23 @@ static void test_the_manual_has_the_table(void **manual_path)
     st_buf_release(&table);
 }
 
+static void test_of_an_agents_state_only_the_learned_skills_travel(void **state)
+{
+    (void)state;
+    struct st_str shared =
+        ST_STR("agents/ agents/main/agent/ agents/main/agent/workshop-skills/tax/SKILL.md");
+    while (shared.n > 0)
+        assert_int_equal(st_home_part_of(ST_HOME_OPENCLAW, st_take_until(&shared, ' ')),
+                         ST_HOME_PART_SHARED);
+
+    struct st_str local = ST_STR(
+        "agents/main/sessions/ agents/main/agent/models.json agents/main/notes.md "
+        "agents/main/agent/codex-home/skills/ agents/main/agent agents/workshop-skills/x.md");
+    while (local.n > 0)
+        assert_int_equal(st_home_part_of(ST_HOME_OPENCLAW, st_take_until(&local, ' ')),
+                         ST_HOME_PART_SESSIONS);
+}
+
 static void test_linked_folders_follow_their_rows(void **state)
 {
     (void)state;
@@ -81,6 +98,7 @@ int main(int argc, char **argv)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_each_client_has_a_row),
         cmocka_unit_test_prestate(test_the_manual_has_the_table, argv[argc - 1]),
+        cmocka_unit_test(test_of_an_agents_state_only_the_learned_skills_travel),
         cmocka_unit_test(test_linked_folders_follow_their_rows),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

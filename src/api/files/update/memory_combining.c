@@ -184,6 +184,8 @@ static int copy_side(struct note_pair *p, const struct note_side *from, const st
         return STRATA_OK;
 
     int code = give_both(p, &from->text);
+    if (code == STRATA_OK && to->type == ST_TYPE_MISSING)
+        st_file_set_mtime(to->path.text, st_file_mtime_ns(from->path.text));
     st_file_set_executable_bit(to->path.text, st_file_has_executable_bit(from->path.text));
     return code;
 }

@@ -40,6 +40,7 @@ command_tests += {'share-mishaps': files('share_mishaps.bats')}
 command_tests += {'share-service': files('share_service.bats')}
 command_tests += {'share-slow-line': files('share_slow_line.bats')}
 command_tests += {'holds': files('holds.bats')}
+command_tests += {'file-metadata': files('file_metadata.bats')}
 command_tests += {'owner-only': files('owner_only.bats')}
 tests_in_memory += ['owner-only']
 command_tests += {'private-copies': files('private_copies.bats')}
