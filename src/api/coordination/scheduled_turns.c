@@ -106,25 +106,40 @@ static struct job_run find_latest(strata *s, uint64_t job)
     return latest;
 }
 
+/* When a cron job is next due. UINT64_MAX: we cannot read its schedule. */
+static uint64_t next_due_ms(const struct st_turn_job *job, uint64_t after_ms)
+{
+    struct st_schedule schedule;
+    struct st_schedule_fault fault;
+    if (job->cron == NULL || job->zone == NULL || after_ms == UINT64_MAX ||
+        !st_schedule_parse(st_str_of(job->cron), &schedule, &fault))
+        return UINT64_MAX;
+
+    ST_AUTO(st_zone_file_release) struct st_zone_file file = {.bytes = NULL};
+    if (st_zone_load(&file, job->zone) != ST_OK) {
+        if (job->offset_s == NULL)
+            return UINT64_MAX;
+        file.zone = (struct st_zone){.has_rule = true, .winter_offset_s = *job->offset_s};
+    }
+
+    int64_t after_s = (int64_t)(after_ms / 1000) - job->second;
+    int64_t next_s = st_schedule_next(&schedule, &file.zone, after_s);
+    return next_s == ST_NEVER_S ? UINT64_MAX : (uint64_t)(next_s + job->second) * 1000;
+}
+
 /* A run is dated by its Gateway's clock, so it never seems to end before it was due.
  * False if we cannot read the schedule. The Gateway then skips one turn too many at worst. */
 static bool has_come_due_since(const struct st_turn_job *job, uint64_t ended_ms, uint64_t now_ms)
 {
     if (job->every_ms != 0)
         return ended_ms + job->every_ms <= now_ms;
-    if (job->cron == NULL || job->zone == NULL)
-        return false;
+    return next_due_ms(job, ended_ms) <= now_ms;
+}
 
-    struct st_schedule schedule;
-    struct st_schedule_fault fault;
-    ST_AUTO(st_zone_file_release) struct st_zone_file file = {.bytes = NULL};
-    if (!st_schedule_parse(st_str_of(job->cron), &schedule, &fault) ||
-        st_zone_load(&file, job->zone) != ST_OK)
-        return false;
-
-    int64_t after_s = (int64_t)(ended_ms / 1000) - job->second;
-    int64_t next_s = st_schedule_next(&schedule, &file.zone, after_s) + job->second;
-    return next_s <= (int64_t)(now_ms / 1000);
+/* An interval begins anew with each turn, so only a cron job has another turn soon after a late one. */
+static bool catches_up(const struct st_turn_job *job, uint64_t now_ms)
+{
+    return job->previous_ms != 0 && next_due_ms(job, next_due_ms(job, job->previous_ms)) <= now_ms;
 }
 
 static enum st_turn_run state_of(const struct st_operation *row, bool is_alive)
@@ -200,10 +215,11 @@ static int try_turn(strata *s, const struct st_turn_job *given, bool has_ledger,
     struct st_turn_facts facts = {.has_ledger = has_ledger, .may_wait = given->may_wait};
     struct job_run latest = read_latest(s, job, &facts, turn);
     facts.is_outdated = has_come_due_since(given, latest.ended_ms, now_ms);
+    facts.catches_up = catches_up(given, now_ms);
 
     turn->has_ledger = facts.has_ledger;
     turn->verdict = st_turn_decide(facts);
-    if (turn->verdict == ST_TURN_SKIP)
+    if (st_turn_counts_run(facts))
         note_write(s, job, latest);
     if (turn->verdict != ST_TURN_CLAIM)
         return STRATA_OK;

@@ -92,8 +92,8 @@ int st_replicas_overdue_each(strata *s, int (*visit)(void *arg, const struct st_
 #define ST_REPLICA_TAKES_TURNS   ".takes_turns"
 #define ST_REPLICA_UPGRADED      ".has_format_5"
 bool st_replica_has_own_fact(strata *s, const char *suffix);
-/* Tells the other replicas that this one has a Gateway that takes turns, unless they know. */
-int st_replica_announce_turns(strata *s);
+/* Tells the other replicas whether this one has a Gateway that takes turns, unless they know. */
+int st_replica_announce_turns(strata *s, bool takes_turns);
 /* Whether another replica has such a Gateway, and has neither left nor been retired. */
 bool st_another_replica_takes_turns(strata *s);
 /* Tells the other replicas whether this one has a sync service, unless they know. */

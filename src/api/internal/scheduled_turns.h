@@ -7,12 +7,14 @@
 
 struct st_turn_job {
     const char *identity; /* equal on all Gateways that have the job */
-    bool may_wait;        /* waiting blocks no chat */
+    bool may_wait;        /* for an active run, to take it over if it fails */
+    uint64_t previous_ms; /* of its previous turn on this Gateway; 0: unknown */
 
-    uint64_t every_ms; /* 0: it has no interval */
-    const char *cron;  /* NULL: it has no cron expression */
-    const char *zone;  /* of that expression */
-    uint8_t second;    /* within each minute that it names */
+    uint64_t every_ms;       /* 0: it has no interval */
+    const char *cron;        /* NULL: it has no cron expression */
+    const char *zone;        /* of that expression */
+    const int64_t *offset_s; /* of that zone now, in case the system lacks its name; may be NULL */
+    uint8_t second;          /* within each minute that it names */
 };
 
 struct st_turn {

@@ -67,9 +67,9 @@ int st_replica_announce_service(strata *s, bool has_service)
     return st_replica_announce(s, ST_REPLICA_SERVICE, has_service);
 }
 
-int st_replica_announce_turns(strata *s)
+int st_replica_announce_turns(strata *s, bool takes_turns)
 {
-    return st_replica_announce(s, ST_REPLICA_TAKES_TURNS, true);
+    return st_replica_announce(s, ST_REPLICA_TAKES_TURNS, takes_turns);
 }
 
 static int add_turn_taker(void *ids, const strata_attribute *a)

@@ -291,8 +291,9 @@ static int cmd_init(struct cli *c)
     if (cli_given(c, &opt_skip_heartbeats) &&
         (!cli_given(c, &opt_agents) || cli_given(c, &opt_no_wake)))
         return cli_usage(c, "--skip-heartbeats needs --agents, and does not go with --no-wake");
-    if (cli_given(c, &opt_take_turns) && !cli_given(c, &opt_agents))
-        return cli_usage(c, "--take-turns needs --agents");
+    if (cli_given(c, &opt_take_turns) + cli_given(c, &opt_no_take_turns) >
+        cli_given(c, &opt_agents))
+        return cli_usage(c, "give --agents, and either --take-turns or --no-take-turns");
     if (c->repeat_count > 0 && git_driver_check(c) != 0)
         return c->status;
     char before[STRATA_PATH_SIZE] = "", after[STRATA_PATH_SIZE];
@@ -447,7 +448,7 @@ const struct cli_command cli_init_commands[] = {
     {"init", "[DIR]", 0, 1,
      {&opt_replica_name, &opt_dry_run, &opt_agents, &opt_agents_md, &opt_yes, &opt_join, &opt_new,
       &opt_ephemeral, &opt_git_merge, &opt_git_records, &opt_public, &opt_wake, &opt_no_wake,
-      &opt_skip_heartbeats, &opt_take_turns},
+      &opt_skip_heartbeats, &opt_no_take_turns, &opt_take_turns},
      "set up a workspace, or say where it is",
      "Creates the state directory. In a Git repository it is inside .git, so all worktrees share "
      "it and Git never tracks it. Elsewhere it is DIR/.strata. Your files stay unchanged. It is "
@@ -470,11 +471,12 @@ const struct cli_command cli_init_commands[] = {
      "--agents sets up each client that is installed: " CLIENT_TITLES ". "
      "It asks before each change. Without a terminal, or with --dry-run, "
      "it prints what is left to do. At the end, it asks each client whether Strata is live. --yes "
-     "agrees to all but waking and taking turns, which have their own options.\n\n"
+     "agrees to all but waking, which has its own option.\n\n"
      "In OpenClaw's home (~/.openclaw, or a directory in it), --agents also gives all agents of the "
      "Gateway this workspace, under their own ids. --skip-heartbeats saves the model call of a "
-     "heartbeat while nothing waits in Strata; --no-wake ends that too. With --take-turns on each "
-     "machine, a cron job or heartbeat that several Gateways have runs on only one.\n\n"
+     "heartbeat while nothing waits in Strata; --no-wake ends that too. A cron job or heartbeat "
+     "that several Gateways have runs on only one. To exempt a job, end its name with @here. To "
+     "exempt this machine, give --no-take-turns.\n\n"
      "In an OpenClaw workspace, --agents offers to adopt the queue and to track the directory. --yes "
      "does not agree to those, and prints their commands.",
      {{"strata init", "in this directory"},

@@ -81,11 +81,12 @@ struct client_home {
     const char *line;                     /* of <state>/wired; it goes on with the work tree */
     const char *needed_line;              /* of the part that has to be set up before */
     const char *question, *skip_question; /* the second is about --skip-heartbeats */
-    const char *turns_question;           /* about --take-turns */
     const char *last_step;                /* which the person has to take */
     const char *settings_file;            /* JSON, in the directory */
     const char *without_settings;         /* what to do if that file is missing */
-    const char *agent_file;               /* marks an agent's folder, also outside the directory */
+    const char *agents_folder,
+        *learned_skills;    /* FOLDER/AGENT/SKILLS has what an agent has learned */
+    const char *agent_file; /* marks an agent's folder, also outside the directory */
 
     /* Adds or removes the entries for a work tree and its view of facts. False: the settings have
      * another shape. */

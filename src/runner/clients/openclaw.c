@@ -110,12 +110,11 @@ static const struct client_home home = {
         "give all agents of OpenClaw this workspace, and let their memory search read its facts",
     .skip_question = "skip OpenClaw's heartbeats while no task or message waits (their other "
                      "checks then do not run)",
-    .turns_question =
-        "run each cron job and heartbeat that several Gateways have on only one of them "
-        "(except jobs whose name ends in @here)",
     .last_step = "if OpenClaw's Gateway runs, restart it: openclaw gateway restart",
     .settings_file = "openclaw.json",
     .without_settings = "set up OpenClaw first",
+    .agents_folder = "agents",
+    .learned_skills = "agent/workshop-skills",
     .agent_file = "SOUL.md",
     .change_settings = change_settings,
     .is_agent_folder = is_agent_folder,

@@ -69,7 +69,7 @@ class Machine(World):
     def start_job(self, job, is_due=True):
         self.job_id = uuid.uuid4().hex
         self.emit("cron_changed", action="started", jobId=self.job_id, runAtMs=1000,
-                  job=job | {"state": {"nextRunAtMs": 1000 if is_due else 2000}})
+                  job=job | {"state": job.get("state", {}) | {"nextRunAtMs": 1000 if is_due else 2000}})
 
     def post_turn(self, job, scratch=""):
         kind = job["payload"]["kind"]
@@ -83,8 +83,8 @@ class Machine(World):
         self.post_turn(job, scratch)
         return not self.answer().get("handled")
 
-    def finish(self, status="ok"):
-        self.emit("cron_changed", action="finished", jobId=self.job_id, status=status)
+    def finish(self, status="ok", **delivery):
+        self.emit("cron_changed", action="finished", jobId=self.job_id, status=status, **delivery)
         self.eventually(lambda: not self.sh(f"pgrep -P {self.gateway.pid} || true"))
 
     def runs(self, job, scratch="", is_due=True):
@@ -108,7 +108,7 @@ class Gateways(World):
         self.hub = self.root / "hub"
         self.sh(f"git init -q --bare {self.hub}")
 
-    def machine(self, name, options="--take-turns"):
+    def machine(self, name, options=""):
         m = Machine(self, name, self.hub)
         m.sh(f"strata init --agents --yes {options} && strata sync")
         return m
@@ -154,6 +154,58 @@ class Turns(Gateways):
         passed.write_text(f"{2 * DAY_S}\n")
         self.assertEqual([pi.runs(job) for job in jobs], [True, True, True, False, False, False])
 
+    def test_a_zone_that_only_node_knows_loses_no_occurrence(self):
+        box, pi = self.machine("box"), self.machine("pi")
+        passed = self.root / "passed"
+        (self.root / "zones").mkdir()
+        for m in box, pi:
+            m.sh(f"strata sync && ln -sf {Path(os.environ['STRATA_MORTAL']).resolve()} {m.bin}/strata")
+            m.env |= {"STRATA_PASSED": str(passed), "TZDIR": str(self.root / "zones")}
+            m.boot()
+
+        def due_in(minutes, zone, offset_s):
+            due = time.gmtime(time.time() + offset_s + 60 * minutes)
+            return isolated(schedule={"kind": "cron", "expr": f"{due.tm_min} {due.tm_hour} * * *", "tz": zone})
+
+        zones = ("Asia/Calcutta", 19800), ("America/Buenos_Aires", -10800)
+        jobs = [due_in(minutes, *zone) for zone in zones for minutes in (50, 70)]
+        self.assertTrue(all(box.runs(job) for job in jobs))
+        passed.write_text("3600\n")
+        self.assertEqual([pi.runs(job) for job in jobs], [True, False, True, False])
+
+    def test_catching_up_does_not_use_up_the_present_run(self):
+        box, pi = self.two_gateways()
+        missed = isolated() | {"state": {"lastRunAtMs": int(time.time() - 3 * DAY_S) * 1000}}
+        self.assertEqual([box.runs(isolated()), pi.runs(missed), pi.runs(isolated())], [True, False, False])
+
+    def test_only_a_delivery_that_is_known_to_have_failed_is_repeated(self):
+        box, pi = self.two_gateways()
+        refused = {"deliveryStatus": "not-delivered", "deliveryError": "403"}
+        for name, is_repeated, delivery in (
+            ("refused", True, refused | {"completionStatus": "failed"}),
+            ("best effort", True, refused | {"completionStatus": "succeeded"}),
+            ("silent", False, {"deliveryStatus": "not-delivered", "completionStatus": "succeeded"}),
+            ("unknown", False, {"deliveryStatus": "unknown", "deliveryError": "timeout", "completionStatus": "unknown"}),
+            ("absent", False, {}),
+        ):
+            self.assertTrue(box.begins(isolated(name)))
+            box.finish(**delivery)
+            self.assertEqual(pi.runs(isolated(name)), is_repeated, name)
+
+    def test_a_reminder_is_taken_over_too(self):
+        box, pi = self.two_gateways()
+        self.assertTrue(box.begins(reminder()))
+        pi.waits_for(reminder())
+        box.finish("error")
+        self.assertEqual(pi.answer(), {})
+        pi.finish()
+
+        # If OpenClaw gives up on the waiting turn, the other Gateway still has the run.
+        self.assertTrue(box.begins(reminder("slow")))
+        pi.waits_for(reminder("slow"))
+        pi.post("cron_changed", action="finished", jobId=pi.job_id, status="error")
+        self.assertIn({"handled": True}, [pi.answer(), pi.answer()])
+
     def test_a_waiting_gateway_takes_over_after_a_failure_or_a_kill(self):
         box, pi = self.two_gateways()
         for name, mishap in ("fails", lambda: box.finish("error")), ("exits", box.gateway.kill):
@@ -177,9 +229,9 @@ class Turns(Gateways):
         self.assertTrue(box.begins(isolated()))
         pi.waits_for(isolated())
         box.finish()
-        self.assertEqual(pi.answer(), {"handled": True})
+        self.assertEqual(pi.answer(), {"handled": True, "reply": {}})
 
-    def test_the_main_session_does_not_wait_and_counts_the_active_run(self):
+    def test_a_heartbeat_does_not_wait_and_counts_the_active_run(self):
         box, pi = self.two_gateways()
         self.assertTrue(box.begins(HEARTBEAT))
         self.assertFalse(pi.runs(HEARTBEAT))
@@ -239,7 +291,7 @@ class Turns(Gateways):
         self.assertIn("/7)", box.last_log())
 
     def test_a_single_gateway_pushes_nothing(self):
-        box, pi = self.machine("box"), self.machine("pi", options="")
+        box, pi = self.machine("box"), self.machine("pi", "--no-take-turns")
         box.sh("strata sync")
         before = self.pushes()
         for m in box, pi:
@@ -252,18 +304,48 @@ class Turns(Gateways):
         self.assertTrue(box.runs(isolated()))
         self.assertEqual(box.data("op list"), [])
 
-    def test_it_needs_an_answer_or_the_option(self):
-        m = self.machine("box", options="")
-        wired = m.tree / ".git/strata/wired"
-        for answer, options in ("y", "--yes"), ("n", ""):
-            self.assertIn("strata init --agents --take-turns", m.at_terminal(f"strata init --agents {options}", answer))
-            self.assertNotIn("take-turns", wired.read_text())
-        self.assertIn("on only one of them", m.at_terminal("strata init --agents"))
-        self.assertIn("take-turns", wired.read_text())
-        self.assertIn("runs on only one of them", m.sh("strata init --agents --yes"))
+    def test_a_machine_stays_exempt_until_it_takes_turns_again(self):
+        box, pi = self.two_gateways()
+        for number, (options, runs) in enumerate((("--no-take-turns", True), ("", True), ("--take-turns", False))):
+            pi.sh(f"strata init --agents --yes {options} && strata sync")
+            box.sh("strata sync")
+            before = self.pushes()
+            self.assertEqual([m.runs(isolated(str(number))) for m in (box, pi)], [True, runs])
+            self.assertEqual(self.pushes() == before, runs)
 
-        self.assertIn("needs --agents", m.sh("strata init --take-turns", 2))
-        self.assertIn("has no effect", self.sh("strata init --agents --take-turns 2>&1"))
+        for options in "--no-take-turns", "--agents --take-turns --no-take-turns":
+            self.assertIn("give --agents, and either", pi.sh(f"strata init {options}", 2))
+        self.assertIn("works only in", self.sh("strata init --agents --no-take-turns 2>&1"))
+
+    def test_an_earlier_installation_is_renewed_and_names_each_skipped_job_once(self):
+        box, pi = self.machine("box"), self.machine("pi")
+
+        def is_outdated():
+            return any(w["kind"] == "old_plugin" for w in pi.data("status").get("warnings", []))
+
+        self.assertFalse(is_outdated())
+        for damage in "sed -i /take-turns/d .git/strata/wired", f"echo // >>{pi.plugin}/strata.js":
+            pi.sh(damage)
+            self.assertTrue(is_outdated())
+            self.assertIn("openclaw gateway restart", pi.sh("strata init --agents --yes 2>&1"))
+            self.assertFalse(is_outdated())
+
+        for m in pi, box:
+            m.sh("strata sync")
+            m.boot()
+        self.assertTrue(pi.runs(isolated("only on pi")))
+        self.assertEqual([m.runs(isolated("disk")) for m in (box, pi, box, pi)], [True, False, True, False])
+        (item,) = pi.data("pending")["cases"]
+        self.assertIn('"disk"', item["title"])
+
+        pi.at_terminal(item["answers"][0]["command"])
+        self.assertEqual([m.runs(isolated("disk")) for m in (box, pi)], [True, False])
+        self.assertEqual(pi.data("pending")["cases"], [])
+
+    def test_the_preview_names_the_learned_skills_that_stay(self):
+        m = self.machine("box")
+        (m.home / ".openclaw/agents/main/agent/workshop-skills/file-taxes").mkdir(parents=True)
+        self.assertRegex(m.sh("strata share --dry-run 2>&1"), "workshop-skills/ stay on this machine: file-taxes")
 
 
 class OneGateway(Gateways):
@@ -308,7 +390,7 @@ class OneGateway(Gateways):
         self.assertEqual(refusal(woken, "write", path="docs/MEMORY.md"), "")
 
     def test_the_question_about_a_task_cannot_edit_the_memory_either(self):
-        m = self.machine("box", options="")
+        m = self.machine("box")
         m.boot()
         run = {"runId": "r1"}
         m.emit("before_prompt_build", run)

@@ -30,6 +30,7 @@ ANNOUNCE = {"mode": "announce", "channel": "telegram", "to": "42"}
 # For each job, the machine of each call of the model, and of each delivery of an answer.
 calls: dict[str, list[str]] = defaultdict(list)
 deliveries: dict[str, list[str]] = defaultdict(list)
+webhook_calls: list[str] = []
 
 
 def at(delay_s: int = 0) -> Json:
@@ -118,10 +119,23 @@ class DeliveryHandler(BotApi):
 
     def do_POST(self) -> None:
         body = peek_at_body(self)
+        if self.path.endswith("/webhook"):
+            webhook_calls.append(body)
+        if any(job.startswith("refused") and calls[job][0] == self.server.machine for job in ANSWER.findall(body)):
+            self.refuse_message()
+            return
         if self.path.endswith(("/sendMessage", "/webhook")):
             for job in set(ANSWER.findall(body)):
                 deliveries[job].append(self.server.machine)
         super().do_POST()
+
+    def refuse_message(self) -> None:
+        answer = json.dumps({"ok": False, "error_code": 403, "description": "Forbidden: bot was blocked by the user"}).encode()
+        self.send_response(403)
+        self.send_header("content-type", "application/json")
+        self.send_header("content-length", str(len(answer)))
+        self.end_headers()
+        self.wfile.write(answer)
 
 
 class Recipient(Channel):
@@ -157,7 +171,7 @@ class Gateway(Machine):
     def join(self, url: str) -> None:
         self.sh("git init -q . && touch QUEUE.md")
         self.sh(f"script -qec 'strata share {url} --name {self.name} --yes' /dev/null")
-        self.sh("script -qec 'strata init --agents --yes --wake --take-turns' /dev/null")
+        self.sh("script -qec 'strata init --agents --yes --wake' /dev/null")
 
     def call(self, method: str, **params: object) -> Any:
         body = json.dumps({"method": method, "params": params}).encode()
@@ -205,6 +219,8 @@ class Turns(unittest.TestCase):
             m.boot()
         for m in cls.box, cls.pi:
             m.set_scratch(NO_CHORES)
+            # A reminder goes to the chat that the main session has used last.
+            m.sh("openclaw agent --agent main --channel telegram --to 42 --deliver --message Hello")
 
     def setUp(self) -> None:
         self.both = self.box, self.pi
@@ -248,6 +264,15 @@ class Turns(unittest.TestCase):
         for name in "one-shot", "zoned", "staggered", "hourly":
             with self.subTest(name):
                 self.assert_runs_once(name)
+        self.assertEqual(len(webhook_calls), 1)
+
+    def test_the_other_gateway_takes_over_after_a_refused_delivery(self) -> None:
+        for job in isolated("refused", at()), reminder("refused-reminder", at()):
+            name = job["name"]
+            self.add(job)
+            self.box.eventually(lambda: deliveries[name])
+            self.assertEqual(sorted(calls[name]), ["box", "pi"])
+            self.assertEqual(deliveries[name], calls[name][1:])
 
     def test_a_reminder_in_the_main_session_runs_once(self) -> None:
         self.add(reminder("reminder", at()))

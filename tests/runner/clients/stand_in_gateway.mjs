@@ -37,6 +37,6 @@ async function emit(event, given, context) {
 
 for await (const line of createInterface({ input: process.stdin })) {
   const { event, given, context } = JSON.parse(line);
-  const answer = event in commands ? commands[event](given) : await emit(event, given, context);
-  console.log(JSON.stringify(answer ?? {}));
+  const answer = event in commands ? commands[event](given) : emit(event, given, context);
+  Promise.resolve(answer).then(result => console.log(JSON.stringify(result ?? {})));
 }

@@ -6,6 +6,7 @@
  * *runs*, and the rule is: a Gateway skips its turn if another one has run the job since its previous turn.
  *
  * That turn may be long ago, or the job may be new here. So a run also stops counting when the job comes due again.
+ * A turn that catches up on an earlier occurrence may be followed by that of the present one, so both are skipped.
  * The rule needs no leader. A job that only one Gateway has is never skipped.
  */
 #ifndef ST_TURN_RULE_H
@@ -22,7 +23,8 @@ enum st_turn_run {
 
 struct st_turn_facts {
     bool has_ledger; /* if not, the facts are those that the Gateway last heard */
-    bool may_wait;   /* waiting blocks no chat */
+    bool may_wait;   /* for an active run, to take it over if it fails */
+    bool catches_up; /* the job has come due twice since this Gateway's previous turn */
 
     enum st_turn_run latest; /* of the job */
     bool is_own;             /* this Gateway began that run */
@@ -34,9 +36,11 @@ enum st_turn_verdict {
     ST_TURN_CLAIM, /* run, if the ledger grants the next run */
     ST_TURN_RUN,   /* run without the ledger */
     ST_TURN_WAIT,  /* ask again soon */
-    ST_TURN_SKIP,  /* and count the latest run */
+    ST_TURN_SKIP,
 };
 
 enum st_turn_verdict st_turn_decide(struct st_turn_facts facts);
+/* Whether the turn is skipped in exchange for the latest run, which then covers no further turn. */
+bool st_turn_counts_run(struct st_turn_facts facts);
 
 #endif

@@ -131,6 +131,18 @@ enum client_entries client_entries_check(struct cli *c, const char *path, const 
     return json_equal(settings, completed) ? CLIENT_ENTRIES_PRESENT : CLIENT_ENTRIES_MISSING;
 }
 
+bool client_files_are_outdated(struct cli *c, const struct client_place *at,
+                               const struct client_part *part)
+{
+    for (const struct client_file *f = part->files; f->path != NULL; f++) {
+        const char *text =
+            f->renewed && !f->merged ? user_file_read(c, client_expand(at, f->path)) : NULL;
+        if (text != NULL && text[0] != '\0' && strcmp(text, f->text) != 0)
+            return true;
+    }
+    return false;
+}
+
 void client_files_renew(struct cli *c, const struct client_place *at,
                         const struct client_part *part)
 {

@@ -5,6 +5,7 @@
 #include "frontends/cli/agents/client_setup.h"
 
 #include "api/internal/replica_states.h"
+#include "base/util/text_scan.h"
 #include "frontends/cli/common/user_file.h"
 
 #include <stdlib.h>
@@ -15,9 +16,12 @@ const struct cli_option opt_skip_heartbeats = {
     "--skip-heartbeats", 0, NULL,
     "with --agents: skip OpenClaw's heartbeats while no task or message waits", 0};
 
-const struct cli_option opt_take_turns = {
-    "--take-turns", 0, NULL,
-    "with --agents: run a scheduled job that several OpenClaw Gateways have on only one", 0};
+const struct cli_option opt_no_take_turns = {
+    "--no-take-turns", 0, NULL,
+    "with --agents: run OpenClaw's scheduled jobs here even if another Gateway runs them", 0};
+
+const struct cli_option opt_take_turns = {"--take-turns", 0, NULL,
+                                          "with --agents: undo --no-take-turns", 0};
 
 /* --- the home --------------------------------------------------------------------------------- */
 
@@ -101,6 +105,61 @@ json_t *client_home_folders_in(struct cli *c, const struct client_home *home, co
     return inside;
 }
 
+/* --- learned skills --------------------------------------------------------------------------- */
+
+/* A warning names this many of an agent's skills. */
+#define SKILLS_NAMED 8
+
+static int add_name(void *names, const char *name)
+{
+    if (name[0] != '.')
+        (void)cli_append(names, cli_string(name));
+    return 0;
+}
+
+static json_t *names_in(struct cli *c, const char *folder)
+{
+    const struct st_env *env = st_env_posix();
+    json_t *names = cli_array(c);
+    (void)env->list(env->ctx, folder, add_name, names);
+    return names;
+}
+
+static void warn_of_skills_in(struct cli *c, const char *folder, const char *home_dir)
+{
+    const json_t *skills = names_in(c, folder);
+    size_t count = json_array_size(skills);
+    if (count == 0)
+        return;
+
+    const char *named = json_string_value(json_array_get(skills, 0));
+    for (size_t i = 1; i < count && i < SKILLS_NAMED; i++)
+        named = cli_format(c, "%s, %s", named, json_string_value(json_array_get(skills, i)));
+    cli_warn(
+        c,
+        "the learned skills in %s stay on this machine: %s%s. They travel if you share %s instead",
+        folder, named, count > SKILLS_NAMED ? ", and more" : "", home_dir);
+}
+
+void client_home_warn_of_skills(struct cli *c, const char *tree)
+{
+    for (size_t i = 0; clients[i] != NULL; i++) {
+        const struct client_home *home = clients[i]->home;
+        if (home == NULL || !client_home_has(c, home, tree))
+            continue;
+
+        const char *dir = directory_of(c, home);
+        const json_t *agents = names_in(c, cli_format(c, "%s/%s", dir, home->agents_folder));
+        for (size_t k = 0; k < json_array_size(agents); k++) {
+            const char *agent = json_string_value(json_array_get(agents, k));
+            const char *folder = cli_format(c, "%s/%s/%s/%s/", dir, home->agents_folder, agent,
+                                            home->learned_skills);
+            if (!st_text_starts(st_str_of(folder), cli_format(c, "%s/", tree)))
+                warn_of_skills_in(c, folder, dir);
+        }
+    }
+}
+
 /* --- settings --------------------------------------------------------------------------------- */
 
 static bool change_settings(struct cli *c, const struct client_place *at,
@@ -157,29 +216,12 @@ bool client_home_change(struct cli *c, const struct client_place *at,
 
 /* --- taking turns ----------------------------------------------------------------------------- */
 
-static strata *open_for_init(const struct client_place *at)
+void client_home_announce_turns(const struct client_place *at, bool takes_turns)
 {
     strata_options options = {
         .size = sizeof options, .state_dir = at->state_dir, .program = "strata init"};
     strata *s = NULL;
-    (void)strata_open(at->tree, &options, &s, &(strata_error){0});
-    return s;
-}
-
-bool client_home_is_shared(const struct client_place *at)
-{
-    strata *s = open_for_init(at);
-    bool is_shared = s != NULL &&
-                     strata_coordinator_get(s, &(strata_coordinator){0}) == STRATA_OK &&
-                     strata_ledger_is_shared(s);
-    strata_close(s);
-    return is_shared;
-}
-
-void client_home_announce_turns(const struct client_place *at)
-{
-    strata *s = open_for_init(at);
-    if (s != NULL)
-        (void)st_replica_announce_turns(s); /* the Gateway's next turn tries again */
+    if (strata_open(at->tree, &options, &s, &(strata_error){0}) == STRATA_OK)
+        (void)st_replica_announce_turns(s, takes_turns); /* the Gateway's next turn tries again */
     strata_close(s);
 }

@@ -20,9 +20,9 @@ static const char *changes_path(struct cli *c, const char *state_dir)
     return cli_format(c, "%s/wired", state_dir);
 }
 
-static bool is_set_up(struct cli *c, const char *state_dir, const char *what)
+bool client_is_wired(const char *state_dir, const char *line)
 {
-    return st_file_has_line(changes_path(c, state_dir), what);
+    return st_file_has_line(st_path_in(state_dir, "wired").text, line);
 }
 
 static int note_change(struct cli *c, const char *state_dir, const char *what)
@@ -46,11 +46,6 @@ static int forget_change(struct cli *c, const char *state_dir, const char *what)
     return kept[0] == '\0' || user_file_replace(path, kept) ? 0 : cli_cannot_write(c, path);
 }
 
-bool client_may_wake(const char *state_dir)
-{
-    return st_file_has_line(st_path_in(state_dir, "wired").text, "wake");
-}
-
 static void add_text(json_t *list, const char *text)
 {
     (void)cli_append(list, cli_string(text));
@@ -62,7 +57,12 @@ static const char *line_of(const struct client_place *at, const struct client_pa
                          at->tree);
 }
 
-/* The reverse. Sets the market and tree of *at. NULL: the line is about something else. */
+static const char *home_line(const struct client_place *at, const struct client_home *home)
+{
+    return client_format(at, "%s%s", home->line, at->tree);
+}
+
+/* The reverse of line_of(). Sets the market and tree of *at. NULL: the line is about something else. */
 static const struct client_part *part_of(const char *line, struct client_place *at)
 {
     char *rest = client_format(at, "%s", line);
@@ -167,7 +167,7 @@ static int add_part(struct cli *c, const struct client_place *at, const strata_i
 {
     const char *line = line_of(at, part);
     bool shared = !part->local && !cli_given(c, &opt_dry_run);
-    if (is_set_up(c, at->state_dir, line)) {
+    if (client_is_wired(at->state_dir, line)) {
         renew_part(c, at, part);
         add_text(lists->changes, line);
         return 0;
@@ -175,7 +175,7 @@ static int add_part(struct cli *c, const struct client_place *at, const strata_i
     /* A further part is of no use if the client's first one has failed. */
     bool further = strchr(part->name, '-') != NULL;
     if (further && cli_given(c, &opt_yes) && !cli_given(c, &opt_dry_run) &&
-        !is_set_up(c, at->state_dir, line_of(at, part - 1)))
+        !client_is_wired(at->state_dir, line_of(at, part - 1)))
         return 0;
     if (child_check(cli_host(c), part->program) != 0) {
         if (!further)
@@ -201,13 +201,13 @@ static int add_waking(struct cli *c, const struct client_place *at, struct clien
 {
     bool offer = CLIENT_COUNT(report, changes) > 0 && !cli_given(c, &opt_yes);
     if (cli_given(c, &opt_no_wake))
-        return forget_change(c, at->state_dir, "wake");
-    if (!client_may_wake(at->state_dir) && !cli_given(c, &opt_wake) &&
+        return forget_change(c, at->state_dir, CLIENT_WAKE_LINE);
+    if (!client_is_wired(at->state_dir, CLIENT_WAKE_LINE) && !cli_given(c, &opt_wake) &&
         !(offer &&
           ask(c, "let Strata wake idle agents for tasks and messages (they then spend tokens)")))
         return 0;
-    add_text(report->calls.changes, "wake");
-    return note_change(c, at->state_dir, "wake");
+    add_text(report->calls.changes, CLIENT_WAKE_LINE);
+    return note_change(c, at->state_dir, CLIENT_WAKE_LINE);
 }
 
 /* A heartbeat may have other work than Strata's, so --yes does not cover this either. */
@@ -218,7 +218,7 @@ static int add_skipping(struct cli *c, const struct client_place *at,
         return forget_change(c, at->state_dir, CLIENT_SKIP_LINE);
 
     bool agreed =
-        is_set_up(c, at->state_dir, CLIENT_SKIP_LINE) || cli_given(c, &opt_skip_heartbeats);
+        client_is_wired(at->state_dir, CLIENT_SKIP_LINE) || cli_given(c, &opt_skip_heartbeats);
     if (!agreed && offer)
         agreed = ask(c, home->skip_question);
     if (!agreed)
@@ -228,33 +228,73 @@ static int add_skipping(struct cli *c, const struct client_place *at,
     return note_change(c, at->state_dir, CLIENT_SKIP_LINE);
 }
 
-/* "Check this machine's disk" would run on only one machine. So --yes does not cover this either. */
-static int add_turns(struct cli *c, const struct client_place *at, const struct client_home *home,
+static bool has_chosen_turns(const char *state_dir)
+{
+    return client_is_wired(state_dir, CLIENT_TURNS_LINE) ||
+           client_is_wired(state_dir, CLIENT_NO_TURNS_LINE);
+}
+
+/* A Gateway takes turns, unless this call or an earlier one has exempted it. */
+static int add_turns(struct cli *c, const struct client_place *at, bool is_new,
                      struct client_report *report)
 {
-    bool is_given = cli_given(c, &opt_take_turns);
-    if (!is_set_up(c, at->state_dir, cli_format(c, "%s%s", home->line, at->tree))) {
-        if (is_given)
-            cli_warn(c,
-                     "--take-turns has no effect: it needs Strata's plugin, and a workspace in %s",
-                     client_expand(at, home->directory));
-        return 0;
-    }
+    bool is_given = cli_given(c, &opt_take_turns) || cli_given(c, &opt_no_take_turns);
+    bool was_exempt = client_is_wired(at->state_dir, CLIENT_NO_TURNS_LINE);
+    bool is_exempt = is_given ? cli_given(c, &opt_no_take_turns) : was_exempt;
+    const char *line = is_exempt ? CLIENT_NO_TURNS_LINE : CLIENT_TURNS_LINE;
 
-    bool agreed = is_given || is_set_up(c, at->state_dir, CLIENT_TURNS_LINE);
-    if (!agreed && client_home_is_shared(at)) {
-        agreed = !cli_given(c, &opt_yes) && ask(c, home->turns_question);
-        if (!agreed)
-            cli_note(c, "a job that several Gateways have runs on each; to run it on only one: "
-                        "strata init --agents --take-turns");
-    }
-    if (!agreed)
-        return 0;
+    bool changes_default = !is_new && !is_given && !has_chosen_turns(at->state_dir);
+    int status = changes_default ? note_change(c, at->state_dir, CLIENT_REPORT_SKIPS_LINE) : 0;
+    if (status == 0)
+        status =
+            forget_change(c, at->state_dir, is_exempt ? CLIENT_TURNS_LINE : CLIENT_NO_TURNS_LINE);
+    if (status != 0)
+        return status;
 
     /* A standby has no turn until it takes over, so the others must learn of it now. */
-    client_home_announce_turns(at);
-    add_text(report->settings.changes, CLIENT_TURNS_LINE);
-    return note_change(c, at->state_dir, CLIENT_TURNS_LINE);
+    client_home_announce_turns(at, !is_exempt);
+    add_text(report->settings.changes, line);
+    return note_change(c, at->state_dir, line);
+}
+
+static bool has_outdated_files(struct cli *c, const struct client_place *at,
+                               const struct client *client)
+{
+    for (const struct client_part *part = client->parts; part->name != NULL; part++)
+        if (client_is_wired(at->state_dir, line_of(at, part)) &&
+            client_files_are_outdated(c, at, part))
+            return true;
+    return false;
+}
+
+/* Returns the client, or NULL. */
+static const struct client *find_outdated_gateway(struct cli *c, const struct client_place *at)
+{
+    for (size_t i = 0; clients[i] != NULL; i++) {
+        const struct client_home *home = clients[i]->home;
+        bool is_connected = home != NULL && client_is_wired(at->state_dir, home_line(at, home));
+        if (is_connected &&
+            (!has_chosen_turns(at->state_dir) || has_outdated_files(c, at, clients[i])))
+            return clients[i];
+    }
+    return NULL;
+}
+
+const char *client_setup_outdated(struct cli *c)
+{
+    char tree[STRATA_PATH_SIZE];
+    const struct client_place at = {&c->texts, strata_state_dir(c->s), "", tree};
+    const struct client *client =
+        strata_work_tree(cli_dir(c), tree) ? find_outdated_gateway(c, &at) : NULL;
+    if (client == NULL)
+        return NULL;
+
+    return cli_format(
+        c,
+        "Strata's plugin for %s is outdated%s; renew it with `strata init --agents`, and restart "
+        "the Gateway",
+        client->name,
+        has_chosen_turns(at.state_dir) ? "" : ", so a job that several Gateways have runs on each");
 }
 
 static void warn_of(void *c, const char *what)
@@ -265,17 +305,22 @@ static void warn_of(void *c, const char *what)
 static int add_home(struct cli *c, const struct client_place *at, const struct client_home *home,
                     struct client_report *report)
 {
-    const char *line = cli_format(c, "%s%s", home->line, at->tree);
+    const char *line = home_line(at, home);
     const char *question = home->question;
     if (!client_home_has(c, home, at->tree)) {
-        if (cli_given(c, &opt_skip_heartbeats))
-            cli_warn(c, "--skip-heartbeats works only in %s", client_expand(at, home->directory));
+        const struct cli_option *const of_home[] = {&opt_skip_heartbeats, &opt_take_turns,
+                                                    &opt_no_take_turns};
+        for (size_t i = 0; i < sizeof of_home / sizeof *of_home; i++)
+            if (cli_given(c, of_home[i]))
+                cli_warn(c, "%s works only in %s", of_home[i]->name,
+                         client_expand(at, home->directory));
         return 0;
     }
 
     client_home_each_warning(c, warn_of, c);
-    bool is_new = !is_set_up(c, at->state_dir, line);
-    bool can_begin = !cli_given(c, &opt_dry_run) && is_set_up(c, at->state_dir, home->needed_line);
+    bool is_new = !client_is_wired(at->state_dir, line);
+    bool can_begin =
+        !cli_given(c, &opt_dry_run) && client_is_wired(at->state_dir, home->needed_line);
     bool agreed = can_begin && (!is_new || cli_given(c, &opt_yes) || ask(c, question));
     if (!agreed || !client_home_change(c, at, home, true)) {
         leave_to_do(c, cli_format(c, "strata init --agents --yes # %s", question),
@@ -288,6 +333,8 @@ static int add_home(struct cli *c, const struct client_place *at, const struct c
     bool offer = is_new && !cli_given(c, &opt_yes);
     if (status == 0 && is_new)
         cli_note(c, "%s", home->last_step);
+    if (status == 0)
+        status = add_turns(c, at, is_new, report);
     return status == 0 ? add_skipping(c, at, home, offer, report) : status;
 }
 
@@ -300,7 +347,7 @@ static int add_agents_md(struct cli *c, const char *state_dir, struct client_rep
     const char *path = cli_format(c, "%s/AGENTS.md", dir), *line = cli_format(c, "file %s", path);
     int status = agents_md_add(c, path, &added);
     /* A block that this copy did not add may be committed, so uninit must not remove it. */
-    if (status != 0 || (!added && !is_set_up(c, state_dir, line)))
+    if (status != 0 || (!added && !client_is_wired(state_dir, line)))
         return status;
     add_text(report->calls.changes, line);
     return note_change(c, state_dir, line);
@@ -356,7 +403,7 @@ void client_setup_check(struct cli *c, const char *state_dir,
         .texts = &c->texts, .state_dir = state_dir, .market = "", .tree = tree};
     for (size_t i = 0; client_part_at(i) != NULL; i++) {
         const struct client_part *part = client_part_at(i);
-        if (part->local || is_set_up(c, state_dir, line_of(&here, part)))
+        if (part->local || client_is_wired(state_dir, line_of(&here, part)))
             continue;
 
         const char *advice = old_hooks_advice(&here, part);
@@ -387,11 +434,16 @@ static void put_setup(struct cli *c, const char *state_dir, const struct client_
                      json_string_value(json_array_get(names, i)), i + 1 < missing ? ", " : "\n");
     cli_line("%splugin (tools, skill, hooks): %s/plugin",
              cli_given(c, &opt_dry_run) ? "would write the " : "", state_dir);
-    cli_line("%s", client_may_wake(state_dir)
+    cli_line("%s", client_is_wired(state_dir, CLIENT_WAKE_LINE)
                        ? "Strata wakes idle agents; to end that: strata init --agents --no-wake"
                        : "to let Strata wake idle agents: strata init --agents --wake");
-    if (is_set_up(c, state_dir, CLIENT_TURNS_LINE))
-        cli_line("%s", "a job that several Gateways have runs on only one of them");
+    if (client_is_wired(state_dir, CLIENT_TURNS_LINE))
+        cli_line("%s", "a job that several Gateways have runs on only one of them, unless its name "
+                       "ends in @here");
+    if (client_is_wired(state_dir, CLIENT_NO_TURNS_LINE))
+        cli_line(
+            "%s",
+            "this Gateway runs all its jobs; to take turns: strata init --agents --take-turns");
     cli_line(
         "agents in a sandbox write through the MCP tools; for the command line, let it write to %s",
         state_dir);
@@ -410,6 +462,7 @@ int client_setup_add(struct cli *c, const strata_init_result *made, struct clien
         return cli_error(c, STRATA_IO, NULL, "%s: %s", cli_dir(c), strerror(errno));
     if (child_check(cli_host(c), "strata") != 0)
         cli_warn(c, "`strata` is not in PATH: clients start it by that name");
+    const struct client *outdated = find_outdated_gateway(c, &at);
     int status = dry ? 0 : client_plugin_write(c, &at);
     for (size_t i = 0; status == 0 && client_part_at(i) != NULL; i++) {
         const struct client_part *part = client_part_at(i);
@@ -424,9 +477,8 @@ int client_setup_add(struct cli *c, const strata_init_result *made, struct clien
     }
     if (status == 0 && !dry)
         status = add_waking(c, &at, report);
-    for (size_t i = 0; status == 0 && !dry && clients[i] != NULL; i++)
-        if (clients[i]->home != NULL)
-            status = add_turns(c, &at, clients[i]->home, report);
+    if (status == 0 && !dry && outdated != NULL)
+        cli_note(c, "%s", outdated->home->last_step);
     if (status == 0 && !dry && cli_given(c, &opt_agents_md))
         status = add_agents_md(c, made->state_dir, report);
     if (status == 0 && !dry)
@@ -438,6 +490,12 @@ int client_setup_add(struct cli *c, const strata_init_result *made, struct clien
 
 /* --- undoing ---------------------------------------------------------------------------------- */
 
+/* Such a line stands for nothing outside the state. */
+static bool is_only_setting(const char *line)
+{
+    return strchr(line, ' ') == NULL;
+}
+
 static bool undo_change(struct cli *c, const char *state_dir, const char *line,
                         struct client_report *report)
 {
@@ -446,8 +504,7 @@ static bool undo_change(struct cli *c, const char *state_dir, const char *line,
     const char *other =
         part != NULL && !part->local ? client_shared_remove(c, part->name, state_dir) : NULL;
     struct client_lists *lists = lists_of(report, part);
-    bool undone = strcmp(line, "wake") == 0 || strcmp(line, CLIENT_SKIP_LINE) == 0 ||
-                  strcmp(line, CLIENT_TURNS_LINE) == 0;
+    bool undone = is_only_setting(line);
     if (other != NULL) {
         cli_note(c, "%s keeps its entry: another workspace needs it (%s)", part->name, other);
         add_text(lists->shared, line);

@@ -12,11 +12,16 @@
 #include "frontends/cli/common/cli.h"
 #include "runner/clients/client.h"
 
-/* The lines of <state>/wired for --skip-heartbeats and --take-turns. */
-#define CLIENT_SKIP_LINE  "skip-heartbeats"
-#define CLIENT_TURNS_LINE "take-turns"
+/* The lines of <state>/wired for --wake, --skip-heartbeats, taking turns, and --no-take-turns. */
+#define CLIENT_WAKE_LINE     "wake"
+#define CLIENT_SKIP_LINE     "skip-heartbeats"
+#define CLIENT_TURNS_LINE    "take-turns"
+#define CLIENT_NO_TURNS_LINE "no-take-turns"
+/* The Gateway had jobs before it took turns by default. So the first skip of each is a pending item. */
+#define CLIENT_REPORT_SKIPS_LINE "report-skipped-jobs"
 
-extern const struct cli_option opt_wake, opt_no_wake, opt_skip_heartbeats, opt_take_turns;
+extern const struct cli_option opt_wake, opt_no_wake, opt_skip_heartbeats, opt_take_turns,
+    opt_no_take_turns;
 
 /* The result: arrays, from cli_array(). */
 struct client_lists {
@@ -41,7 +46,10 @@ int client_setup_remove(struct cli *c, const char *state_dir, struct client_repo
 /* Asks each client that is set up for this work tree. `lack`: what a person has to do, or NULL. */
 void client_setup_check(struct cli *c, const char *state_dir,
                         void (*visit)(void *arg, const char *part, const char *lack), void *arg);
-bool client_may_wake(const char *state_dir);
+/* Whether <state>/wired has this line. */
+bool client_is_wired(const char *state_dir, const char *line);
+/* What an operator has to do because a Gateway of this workspace has an outdated plugin, or NULL. */
+const char *client_setup_outdated(struct cli *c);
 
 /* client_calls.c */
 /* What the program printed. NULL: it failed, and a warning says so. */
@@ -60,6 +68,9 @@ enum client_entries client_entries_check(struct cli *c, const char *path, const 
 /* Brings the files that an earlier release wrote up to date. Adds none. */
 void client_files_renew(struct cli *c, const struct client_place *at,
                         const struct client_part *part);
+/* Whether that would replace one of Strata's own files. */
+bool client_files_are_outdated(struct cli *c, const struct client_place *at,
+                               const struct client_part *part);
 /* A file of the part with a hook that lacks its guard, or NULL. */
 const char *client_files_unguarded(const struct client_place *at, const struct client_part *part);
 /* Whether the file has a hook without a guard. */
@@ -71,12 +82,12 @@ bool client_home_has(struct cli *c, const struct client_home *home, const char *
 /* Adds or removes the entries in the settings, and the view of facts. False: a warning says why. */
 bool client_home_change(struct cli *c, const struct client_place *at,
                         const struct client_home *home, bool add);
-/* Whether other machines use the workspace's ledger, through a remote or a cluster. */
-bool client_home_is_shared(const struct client_place *at);
-/* Tells them that this machine's Gateway takes turns. */
-void client_home_announce_turns(const struct client_place *at);
+/* Tells the other machines whether this one's Gateway takes turns. */
+void client_home_announce_turns(const struct client_place *at, bool takes_turns);
 /* The agents' folders in the worktree, relative to it: "workspace/", or "" for itself. From cli_array(). */
 json_t *client_home_folders_in(struct cli *c, const struct client_home *home, const char *tree);
+/* Warns of the skills that agents have learned, if the worktree is in a client's home and leaves those out. */
+void client_home_warn_of_skills(struct cli *c, const char *tree);
 /* Visits the warnings about the agents' folders, if the work tree is in a client's home. */
 void client_home_each_warning(struct cli *c, void (*visit)(void *arg, const char *what), void *arg);
 

@@ -247,7 +247,7 @@ void hook_idle(struct hook *h)
 {
     struct cli *c = h->c;
     if (c->agent == NULL || h->parent != NULL || is_under_work() ||
-        !client_may_wake(strata_state_dir(c->s)))
+        !client_is_wired(strata_state_dir(c->s), CLIENT_WAKE_LINE))
         return;
     const char *path = note_path(h, "idle"), *held = held_task(h);
     const char *id = cli_format(c, "%" PRId64, st_clock_ns(ST_CLOCK_WALL));
@@ -255,7 +255,8 @@ void hook_idle(struct hook *h)
         return;
     for (unsigned ms = 0; ms < CLIENT_IDLE_S * 1000u; ms += IDLE_LOOK_MS) {
         strata_task t;
-        if (!st_file_has_line(path, id) || !client_may_wake(strata_state_dir(c->s)) ||
+        if (!st_file_has_line(path, id) ||
+            !client_is_wired(strata_state_dir(c->s), CLIENT_WAKE_LINE) ||
             strata_agent_presence(c->s, c->agent).state == STRATA_PRESENCE_ENDED)
             return;
         bool busy = held != NULL && strata_task_get(c->s, held, &t) == STRATA_OK &&

@@ -54,8 +54,9 @@ static void answer_gateway(struct cli *c, const json_t *agents)
     }
 
     const char *state_dir = strata_state_dir(c->s);
-    bool skips = st_file_has_line(st_path_in(state_dir, "wired").text, CLIENT_SKIP_LINE);
-    (void)cli_json_line(c, json_pack("{s:b,s:b,s:O}", "wake", client_may_wake(state_dir),
+    bool skips = client_is_wired(state_dir, CLIENT_SKIP_LINE);
+    (void)cli_json_line(c, json_pack("{s:b,s:b,s:O}", "wake",
+                                     client_is_wired(state_dir, CLIENT_WAKE_LINE),
                                      "skip_heartbeats", skips, "waiting", waiting));
 }
 

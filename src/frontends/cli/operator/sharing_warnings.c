@@ -11,6 +11,7 @@
 #include "api/internal/replica_states.h"
 #include "base/os/file_replace.h"
 #include "engine/privacy/file_verdict.h"
+#include "frontends/cli/agents/client_setup.h"
 #include "frontends/cli/agents/projects.h"
 #include "frontends/cli/agents/projects_hook.h"
 #include "frontends/cli/common/service_check.h"
@@ -181,6 +182,9 @@ json_t *sharing_warnings(struct cli *c, bool with_left_out)
     const char *clients_trouble = is_shared_folder(c) ? projects_hook_trouble(c) : NULL;
     if (clients_trouble != NULL)
         add_warning(warnings, "clients_setup", out_json_line("%s", clients_trouble));
+    const char *outdated = client_setup_outdated(c);
+    if (outdated != NULL)
+        add_warning(warnings, "old_plugin", out_json_line("%s", outdated));
     (void)st_replicas_overdue_each(c->s, add_silent, warnings);
     if (with_left_out) {
         add_leaks(c, warnings);

@@ -10,6 +10,7 @@
 #include "api/internal/remote_ledger.h"
 #include "base/git/git_layout.h"
 #include "base/os/trace.h"
+#include "frontends/cli/agents/client_setup.h"
 #include "frontends/cli/common/client_paths.h"
 #include "frontends/cli/common/secret_review.h"
 #include "frontends/cli/common/service_check.h"
@@ -571,6 +572,7 @@ static int look_and_share(struct share *sh)
     share_branch_warn(sh);
     if (sh->files != NULL)
         share_warn_of_code(sh);
+    client_home_warn_of_skills(c, sh->root);
     if (has_topic[SHARE_SERVICE])
         share_warn_of_service(sh);
     for (size_t i = 0; i < json_array_size(sh->warnings); i++)

@@ -47,7 +47,7 @@ struct gateway {
     int down_until, cut_off_until, heard_at;
     int up_since, connected_since;
     struct entry known;
-    int counted;
+    int counted, previous_turn;
 
     bool has_turn, is_late, was_late;
     struct run *run;
@@ -173,14 +173,18 @@ static bool has_come_due_since(const struct story *s, int ended)
 static void take_turn(struct story *s, int id)
 {
     struct gateway *g = &s->gateways[id];
-    enum st_turn_verdict verdict = st_turn_decide((struct st_turn_facts){
+    const struct st_turn_facts facts = {
+        .catches_up = s->is_cron && g->previous_turn / INTERVAL + 2 <= s->now / INTERVAL,
         .has_ledger = has_ledger(s, g),
         .may_wait = s->may_wait,
         .latest = g->known.state,
         .is_own = g->known.gateway == id,
         .is_counted = g->known.token == g->counted,
         .is_outdated = has_come_due_since(s, g->known.ended),
-    });
+    };
+    enum st_turn_verdict verdict = st_turn_decide(facts);
+    if (verdict != ST_TURN_WAIT)
+        g->previous_turn = s->now;
 
     g->has_turn = verdict == ST_TURN_WAIT;
     bool is_skipped_for_old_run = verdict == ST_TURN_SKIP && has_ledger(s, g) &&
@@ -189,7 +193,7 @@ static void take_turn(struct story *s, int id)
     if (is_skipped_for_old_run)
         fail_msg("seed %u: the turn at %d is skipped for an earlier occurrence", s->seed, s->now);
 
-    if (verdict == ST_TURN_SKIP)
+    if (st_turn_counts_run(facts))
         g->counted = g->known.token;
     if (verdict == ST_TURN_CLAIM || verdict == ST_TURN_RUN)
         begin_run(s, id, verdict == ST_TURN_CLAIM);

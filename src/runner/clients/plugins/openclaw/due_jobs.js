@@ -89,15 +89,25 @@ const noteStart = (openclaw, { jobId, job, runAtMs }) => {
   if (isReminder(job) || isHeartbeat(job)) return watchEvents(openclaw, due);
 };
 
+/**
+ * A job may succeed although its delivery fails. But an answer that was withheld on purpose has no error, and one
+ * whose delivery is unknown may have arrived. Another Gateway must repeat neither.
+ * @type {(change: CronChange) => boolean}
+ */
+const hasSucceeded = ({ status, completionStatus, deliveryStatus, deliveryError }) => {
+  const isUndelivered = deliveryStatus === 'not-delivered' && Boolean(deliveryError);
+  return status === 'ok' && completionStatus !== 'failed' && !isUndelivered;
+};
+
 /** @type {(change: CronChange) => void} */
-const noteFinish = ({ jobId, status }) => {
-  const due = dueJobs.get(jobId);
+const noteFinish = change => {
+  const due = dueJobs.get(change.jobId);
   if (!due) return;
 
   due.hasFinished = true;
-  const stillWaits = status === 'ok' && isReminder(due.job) && !due.hasHadTurn;
+  const stillWaits = change.status === 'ok' && isReminder(due.job) && !due.hasHadTurn;
   if (stillWaits) setTimeout(endJob, REMINDER_WAIT_MS, due, false).unref();
-  else endJob(due, status === 'ok');
+  else endJob(due, hasSucceeded(change));
 };
 
 /** @param {OpenClaw} openclaw */

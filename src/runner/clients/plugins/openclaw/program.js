@@ -67,7 +67,7 @@ export const hook = (name, dir, input, variables) =>
 /**
  * Starts `strata hook turn`, which holds a run of the job until it is ended, or until the Gateway dies.
  * @param {string} workspace
- * @param {{job: string, may_wait: boolean, every_ms?: number, cron?: string, zone?: string, second?: number}} input
+ * @param {object} input see hook_turn.c
  * @returns {Turn}
  */
 export const startTurn = (workspace, input) => {

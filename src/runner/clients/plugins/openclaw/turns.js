@@ -7,12 +7,23 @@ import { askWhatWaits } from './waking.js';
 
 // OpenClaw takes an empty reply for a failure, but no reply for a success.
 const SKIP = { handled: true };
+// Without a reply, OpenClaw would post its word for silence to the job's webhook. A reply without a text is silent too.
+const SKIP_ISOLATED = { handled: true, reply: {} };
 const HEARTBEAT_POLL = 'Follow the heartbeat monitor scratch';
 const TIME_LINE = /^(Current time|Reference UTC): .*$/gm;
 // Such an event tells the session what has been sent, or that it is new. It can wait for the next turn.
 const NOTICE_KEY = /-delivery:|^session-created:/;
-// One turn carries all reminders that are due. Whoever has won the first gets this long to claim the others.
-const HEAD_START_MS = 20 * 1000;
+
+/**
+ * How far the zone's clock is ahead of UTC now.
+ * @type {(timeZone: string) => number}
+ */
+const offsetSeconds = timeZone => {
+  const named = new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' }).format();
+  const [, sign, hours = 0, minutes = 0] = /GMT([+-])(\d+):(\d+)/.exec(named) ?? [];
+  const seconds = (Number(hours) * 60 + Number(minutes)) * 60;
+  return sign === '-' ? -seconds : seconds;
+};
 
 /**
  * Jobs are the same if their agent, name, schedule and text are. Ids, anchors and staggers differ by machine.
@@ -20,7 +31,7 @@ const HEAD_START_MS = 20 * 1000;
  * @param {string} agent
  * @param {string} text
  */
-const describeJob = ({ name, schedule }, agent, text) => {
+const describeJob = ({ name, schedule, state, createdAtMs }, agent, text) => {
   const { kind, at, everyMs, expr, tz } = schedule ?? {};
   const zone = expr && (tz ?? Intl.DateTimeFormat().resolvedOptions().timeZone);
   const fields = expr?.trim().split(/\s+/);
@@ -29,7 +40,9 @@ const describeJob = ({ name, schedule }, agent, text) => {
   // A sixth field comes first and has the seconds. Strata's schedules lack it, so only a single second can be added.
   const second = fields?.length === 6 ? Number(fields[0]) : 0;
   const cron = Number.isInteger(second) ? fields?.slice(-5).join(' ') : undefined;
-  return { job: identity, every_ms: everyMs, cron, zone, second };
+  const offset = zone && offsetSeconds(zone);
+  const previous = state?.lastRunAtMs ?? createdAtMs;
+  return { job: identity, every_ms: everyMs, cron, zone, offset_s: offset, second, previous_ms: previous };
 };
 
 /**
@@ -61,27 +74,30 @@ const otherEvents = (carried, agent) => {
 export const takeTurns = (openclaw, workspace) => {
   /**
    * Asks once for each start of the job, since OpenClaw may make several attempts.
-   * @type {(due: DueJob, agent: string, text: string, mayWait: boolean) => Promise<boolean>}
+   * Waiting for another Gateway blocks the session for as long as running the job here would. But a heartbeat need not
+   * wait, since the next one makes up for a failure.
+   * @type {(due: DueJob, agent: string, text: string) => Promise<boolean>}
    */
-  const runsHere = async (due, agent, text, mayWait) => {
+  const runsHere = async (due, agent, text) => {
     if (due.isLocal) return true;
 
     const isFirstAttempt = !due.turn;
-    due.turn ??= startTurn(workspace, { ...describeJob(due.job, agent, text), may_wait: mayWait });
+    due.turn ??= startTurn(workspace, { ...describeJob(due.job, agent, text), may_wait: !isHeartbeat(due.job) });
     const { run = true, note } = await due.turn.answer;
     if (note && isFirstAttempt) openclaw.logger.info(`strata: ${due.job.name}: ${note}`);
     return run;
   };
 
-  /** @type {(carried: DueJob[], agent: string, prompt: string) => Promise<boolean>} */
+  /**
+   * All Gateways ask in the same order, so no two wait for each other.
+   * @type {(carried: DueJob[], agent: string, prompt: string) => Promise<boolean>}
+   */
   const anyRunsHere = async (carried, agent, prompt) => {
     let hasWon = false;
-    for (const [index, due] of carried.entries()) {
-      if (index === 1 && !hasWon) await new Promise(resolve => setTimeout(resolve, HEAD_START_MS));
-
-      // A heartbeat's chores are only in its prompt. Waiting for another Gateway would block the chat.
+    for (const due of carried) {
+      // A heartbeat's chores are only in its prompt.
       const text = isHeartbeat(due.job) ? prompt.replace(TIME_LINE, '').trim() : textOf(due.job);
-      if (await runsHere(due, agent, text, false)) hasWon = true;
+      if (await runsHere(due, agent, text)) hasWon = true;
     }
     return hasWon;
   };
@@ -127,7 +143,7 @@ export const takeTurns = (openclaw, workspace) => {
     const due = dueJobs.get(jobId);
     if (!due) return false;
 
-    const isOurs = await runsHere(due, agentId, textOf(due.job), true);
+    const isOurs = await runsHere(due, agentId, textOf(due.job));
     const hasTimedOut = dueJobs.get(jobId) !== due;
     return !isOurs || hasTimedOut;
   };
@@ -137,7 +153,7 @@ export const takeTurns = (openclaw, workspace) => {
     'before_agent_reply',
     async ({ cleanedBody }, context) => {
       // An older OpenClaw ignores eligibleTriggers.
-      if (context.trigger === 'cron' && (await skipsIsolatedTurn(context))) return SKIP;
+      if (context.trigger === 'cron' && (await skipsIsolatedTurn(context))) return SKIP_ISOLATED;
       if (context.trigger === 'heartbeat' && (await skipsMainTurn(cleanedBody, context))) return SKIP;
     },
     { eligibleTriggers: ['cron', 'heartbeat'] },

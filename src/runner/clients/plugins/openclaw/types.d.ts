@@ -26,7 +26,8 @@ interface CronJob {
   agentId?: string;
   schedule?: { kind: string; at?: string; everyMs?: number; expr?: string; tz?: string };
   payload?: { kind?: string; text?: string; message?: string };
-  state?: { nextRunAtMs?: number };
+  state?: { nextRunAtMs?: number; lastRunAtMs?: number };
+  createdAtMs?: number;
 }
 
 interface CronChange {
@@ -35,6 +36,9 @@ interface CronChange {
   job?: CronJob;
   runAtMs: number;
   status?: string;
+  completionStatus?: string;
+  deliveryStatus?: string;
+  deliveryError?: string;
 }
 
 interface SystemEvent {
