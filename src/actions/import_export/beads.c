@@ -2,6 +2,9 @@
 #include "actions/import_export/beads.h"
 
 #include "base/pure/rfc3339.h"
+#include "engine/causal/task.h"
+
+#include <stdlib.h>
 
 bool beads_is_blocking(const char *type)
 {
@@ -21,7 +24,7 @@ const char *beads_status_for(const char *state)
     return "blocked";
 }
 
-const char *beads_state_of(const json_t *issue)
+const char *beads_state_of(const json_t *issue, bool is_group)
 {
     const char *status = out_json_get(issue, "status");
     const json_t *labels = json_object_get(issue, "labels");
@@ -33,14 +36,47 @@ const char *beads_state_of(const json_t *issue)
             return label.p;
     }
     bool timed = strcmp(status, "deferred") == 0 && out_json_get(issue, "defer_until")[0] != '\0';
-    /* A state that holds a group would hold its parts too. */
-    bool begun = strcmp(out_json_get(issue, "issue_type"), "epic") == 0 &&
-                 strcmp(status, "in_progress") == 0;
-    if (status[0] == '\0' || timed || begun)
+    if (status[0] == '\0' || timed)
         return "open";
     if (strcmp(status, "closed") == 0)
         return "done";
-    return strcmp(status, "tombstone") == 0 ? "cancelled" : status;
+    if (strcmp(status, "tombstone") == 0)
+        return "cancelled";
+
+    /* A state that holds a group holds its parts too. In beads, only "deferred" does that. */
+    bool is_hold = st_task_state_of(st_str_of(status)) == ST_TASK_HELD;
+    return is_group && is_hold && strcmp(status, "deferred") != 0 ? "open" : status;
+}
+
+/* A dump of beads' database has 1 for true. */
+static bool has_flag(const json_t *issue, const char *name)
+{
+    const json_t *flag = json_object_get(issue, name);
+    return json_is_true(flag) || json_integer_value(flag) != 0;
+}
+
+const char *beads_kind_of_record(const json_t *issue)
+{
+    static const char *const types[] = {"agent",    "gate", "merge-request", "message",
+                                        "molecule", "rig",  "role"};
+    for (size_t i = 0; i < sizeof types / sizeof *types; i++)
+        if (strcmp(out_json_get(issue, "issue_type"), types[i]) == 0)
+            return types[i];
+
+    if (has_flag(issue, "ephemeral") || has_flag(issue, "wisp"))
+        return "ephemeral";
+    if (has_flag(issue, "is_template"))
+        return "template";
+    return has_flag(issue, "pinned") ? "pinned" : NULL;
+}
+
+void beads_keep_rest(struct import *im, const json_t *rest, strata_task_item *item)
+{
+    char *text = json_dumps(rest, JSON_COMPACT | JSON_PRESERVE_ORDER);
+    import_allocated(im, text != NULL);
+    item->imported = import_keep(im, st_str_of(text));
+    item->imported_size = strlen(item->imported);
+    free(text);
 }
 
 /* --- times ------------------------------------------------------------------------------------ */

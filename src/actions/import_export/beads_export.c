@@ -4,6 +4,7 @@
 #include "actions/output/escapes_and_times.h"
 #include "base/util/text_scan.h"
 #include "engine/markdown/plan_text.h"
+#include "engine/markdown/queue_names.h"
 
 #include <stdlib.h>
 
@@ -22,6 +23,7 @@ enum { BY_ID, BY_KEY };
 
 struct beads_export {
     struct known_task *tasks, *current;
+    const json_t *derived; /* of the current task; or NULL */
     size_t count, cap;
     struct st_map numbers; /* the index of a task plus one */
     struct st_arena texts;
@@ -138,9 +140,13 @@ static void put_texts(struct beads_export *x, json_t *o, const strata_task *t)
 
 static void put_defer_until(struct beads_export *x, json_t *o, const strata_task *t)
 {
-    uint64_t was = 0;
+    uint64_t was = 0, derived = 0;
     bool strict, taken = json_object_del(o, BEADS_TIME_TAKEN) == 0;
     (void)beads_time(out_json_get(o, "defer_until"), &was, &strict);
+    if (beads_time(out_json_get(x->derived, "not_before"), &derived, &strict) &&
+        derived == t->not_before_ms)
+        return;
+
     if (t->not_before_ms != was && t->not_before_ms != 0)
         put_time(x, o, "defer_until", t->not_before_ms);
     else if (t->not_before_ms != was && taken)
@@ -155,7 +161,7 @@ static void put_new_status(struct beads_export *x, json_t *o, const char *state)
         if (st_text_starts(st_str_of(json_string_value(json_array_get(labels, i))),
                            BEADS_STATE_LABEL))
             (void)json_array_remove(labels, i);
-    if (strcmp(beads_state_of(o), state) == 0)
+    if (strcmp(beads_state_of(o, x->current->group), state) == 0)
         return;
     if (!json_is_array(labels))
         put(x, o, "labels", json_array());
@@ -179,9 +185,10 @@ static void put_end(struct beads_export *x, json_t *o, const strata_task *t)
 static void put_status(struct beads_export *x, json_t *o, const strata_task *t)
 {
     const char *state = t->finished ? t->state : x->current->state;
-    if (strcmp(beads_status_for(state), "open") == 0)
+    bool is_derived = strcmp(state, out_json_get(x->derived, "state")) == 0;
+    if (is_derived || strcmp(beads_status_for(state), "open") == 0)
         state = strata_task_stage(t) == STRATA_STAGE_CLAIMED ? "in_progress" : "open";
-    if (out_json_get(o, "status")[0] == '\0' || strcmp(beads_state_of(o), state) != 0) {
+    if (out_json_get(o, "status")[0] == '\0' || strcmp(beads_state_of(o, t->group), state) != 0) {
         put_new_status(x, o, state);
         put_end(x, o, t);
     } else if (t->finished && strcmp(out_json_get(o, "status"), state) == 0) {
@@ -209,8 +216,8 @@ static bool is_part_of(const struct beads_export *x, const struct known_task *k,
     return false;
 }
 
-/* Scopes of a map of the tasks that one task is linked to, by id. */
-enum { DEPENDS, LISTED, GATED, PARENT_LISTED };
+/* Scopes of a map of the tasks that one task is linked to, by id. ID_LISTED has the ids of issues. */
+enum { DEPENDS, LISTED, GATED, PARENT_LISTED, ID_LISTED };
 
 /* Whether a dependency that the issue came with still holds. Notes what it stands for. */
 static bool still_holds(const struct beads_export *x, struct st_map *linked, const char *type,
@@ -227,14 +234,24 @@ static bool still_holds(const struct beads_export *x, struct st_map *linked, con
     if (!beads_is_blocking(type))
         return !first_parent || strcmp(k->parent, on->id) == 0;
     *st_map_at(linked, LISTED, id) = 1;
-    return st_map_get(linked, DEPENDS, id) != 0 || is_part_of(x, k, on) || is_part_of(x, on, k);
+    bool needs_no_link =
+        is_part_of(x, k, on) || is_part_of(x, on, k) || strcmp(on->state, "pinned") == 0;
+    return st_map_get(linked, DEPENDS, id) != 0 || needs_no_link;
+}
+
+/* A task may not have arrived yet, or be known only by a name. */
+static const char *issue_id_of(const struct beads_export *x, const char *id)
+{
+    const struct known_task *on = find(x, BY_ID, id);
+    struct st_str name = st_str_of(id);
+    st_take_text(&name, ST_MISSING_ID);
+    return on != NULL ? on->key : name.p;
 }
 
 static void add_dependency(struct beads_export *x, json_t *list, const char *id, const char *type)
 {
-    const struct known_task *on = find(x, BY_ID, id); /* it may not have arrived yet */
     json_t *one = json_pack("{s:s,s:s,s:s}", "issue_id", x->current->key, "depends_on_id",
-                            on != NULL ? on->key : id, "type", type);
+                            issue_id_of(x, id), "type", type);
     x->no_memory |= json_array_append_new(list, one) != 0;
 }
 
@@ -250,13 +267,19 @@ static void put_dependencies(struct beads_export *x, json_t *o, const strata_tas
         const char *type = out_json_get(one, "type");
         const struct known_task *on = find(x, BY_KEY, out_json_get(one, "depends_on_id"));
         bool first_parent = strcmp(type, "parent-child") == 0 && parents++ == 0;
+        if (on == NULL || strcmp(type, "conditional-blocks") == 0)
+            *st_map_at(&linked, ID_LISTED, st_str_of(out_json_get(one, "depends_on_id"))) = 1;
         if (on == NULL || still_holds(x, &linked, type, on, first_parent))
             x->no_memory |= json_array_append(list, one) != 0;
     }
     for (size_t i = 0; i < t->depends_count; i++) {
         const struct known_task *on = find(x, BY_ID, t->depends[i]);
-        if (st_map_get(&linked, LISTED, st_str_of(t->depends[i])) == 0 &&
-            (on == NULL || st_map_get(&linked, GATED, st_str_of(on->parent)) == 0))
+        const char *issue_id = issue_id_of(x, t->depends[i]);
+        bool is_listed = st_map_get(&linked, LISTED, st_str_of(t->depends[i])) != 0 ||
+                         st_map_get(&linked, ID_LISTED, st_str_of(issue_id)) != 0;
+        bool is_gated = on != NULL && st_map_get(&linked, GATED, st_str_of(on->parent)) != 0;
+        bool is_derived = json_object_get(json_object_get(x->derived, "depends"), issue_id) != NULL;
+        if (!is_listed && !is_gated && !is_derived)
             add_dependency(x, list, t->depends[i], "blocks");
     }
     if (t->parent[0] != '\0' && st_map_get(&linked, PARENT_LISTED, st_str_of(t->parent)) == 0)
@@ -278,6 +301,8 @@ static int put_task(void *arg, const strata_task *t)
     json_t *o =
         json_pack("{s:s,s:s,s:i}", "id", k->key, "title", t->title, "priority", t->priority);
     x->no_memory |= json_is_object(rest) && json_object_update_missing(o, rest) != 0;
+    x->derived = json_object_get(rest, BEADS_DERIVED);
+    (void)json_object_del(o, BEADS_DERIVED);
     put_texts(x, o, t);
     if (strata_task_value(t, ST_IN_PLAN_FIELD)[0] != '\0')
         put(x, o, ST_IN_PLAN_EXPORTED, json_string(strata_task_value(t, ST_IN_PLAN_FIELD)));

@@ -3,6 +3,7 @@ program_sources += files(
   'beads.c',
   'beads_export.c',
   'beads_import.c',
+  'beads_links.c',
   'csv_facts.c',
   'csv_fields.c',
   'csv_formula.c',

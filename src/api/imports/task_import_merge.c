@@ -6,6 +6,7 @@
 #include "api/imports/task_import.h"
 
 #include "api/tasks/operator_guard.h"
+#include "engine/markdown/queue_names.h"
 #include "engine/merge/checkboxes.h"
 
 /* --- the file's version ----------------------------------------------------------------------- */
@@ -30,11 +31,25 @@ static const char *find_target(struct task_import *m, struct imported *t, const 
     return target;
 }
 
+static const char *find_awaited(struct task_import *m, const char *key)
+{
+    ST_AUTO(st_view_call_end) struct st_view_call call = st_view_call_begin(NULL, NULL);
+    const char *target = st_import_target_of(m, key);
+    if (target != NULL)
+        return target;
+
+    target = st_import_keep(m, st_queue_missing_link(&call, st_str_of(key))).p;
+    m->lacks_memory |= call.code != ST_OK;
+    return target;
+}
+
 static void read_depends(struct task_import *m, struct imported *t, struct st_task_set *depends)
 {
     *depends = (struct st_task_set){st_import_take(m, t->item->link_count, sizeof(char *)), 0};
     for (size_t i = 0; i < t->item->link_count && depends->entities != NULL; i++) {
         const struct strata_task_link *link = &t->item->links[i];
+        if (strcmp(link->kind, ST_LINK_AWAITED) == 0)
+            depends->entities[depends->count++] = find_awaited(m, link->key);
         if (strcmp(link->kind, "depends") != 0)
             continue;
 
@@ -111,13 +126,16 @@ static void let_file_win(struct task_import *m, struct merged_task *t)
     }
 
     struct st_task_set ours = merge->ours.depends;
+    struct st_task_set earlier = merge->base.depends;
     struct st_task_set *base = &merge->base.depends;
     merge->base.has_added_order = false;
     bool removes = m->is_three_way || m->plan.keep_started;
     *base = (struct st_task_set){st_import_take(m, ours.count, sizeof(char *)), 0};
     for (size_t i = 0; i < ours.count && base->entities != NULL && removes; i++) {
         const struct merged_task *on = st_import_task_at(m, ours.entities[i]);
-        if (on != NULL && on->source != NULL)
+        bool is_awaited = st_text_starts(st_str_of(ours.entities[i]), ST_MISSING_LINK) &&
+                          st_task_set_has(earlier, ours.entities[i]);
+        if (is_awaited || (on != NULL && on->source != NULL))
             base->entities[base->count++] = ours.entities[i];
     }
 }

@@ -133,7 +133,7 @@ static void read_fields(struct task_import *m, struct merged_task *t, const stra
 
     ours->depends.entities = st_import_take(m, is->depends_count, sizeof(char *));
     for (size_t i = 0; i < is->depends_count && ours->depends.entities != NULL; i++) {
-        char entity[ST_NUMBERED_SIZE + 1];
+        char entity[ST_NAME_SIZE_MAX + 1];
         (void)snprintf(entity, sizeof entity, "#%s", is->depends[i]);
         ours->depends.entities[ours->depends.count++] = st_import_keep(m, st_str_of(entity)).p;
     }

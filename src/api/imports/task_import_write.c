@@ -6,38 +6,6 @@
 
 /* --- links ------------------------------------------------------------------------------------ */
 
-/* Adds an operation of this kind for each entity of `set` that `other` lacks. */
-static int add_difference(struct task_import *m, const struct merged_task *t, enum st_op_kind kind,
-                          struct st_task_set set, struct st_task_set other, unsigned *changed)
-{
-    struct st_map has = {0};
-    for (size_t i = 0; i < other.count; i++)
-        *st_map_at(&has, 0, st_str_of(other.entities[i])) = 1;
-
-    int code = has.failed ? st_lib_no_memory(m->s) : STRATA_OK;
-    for (size_t i = 0; i < set.count && code == STRATA_OK; i++) {
-        if (st_map_get(&has, 0, st_str_of(set.entities[i])) != 0)
-            continue;
-
-        st_import_add_link(m, kind, t->entity, "depends", set.entities[i]);
-        *changed |= ST_MERGE_BIT(ST_MERGE_DEPENDS);
-        code = st_import_write_if_full(m);
-    }
-    (void)st_map_release(&has);
-    return code;
-}
-
-/* Whether the link is an attribute of the task, other than its dependencies. */
-static bool is_attribute(const struct strata_task_link *link)
-{
-    static const char *const others[] = {"depends", STRATA_LINK_GROUP, STRATA_LINK_FORMER_KEY,
-                                         ST_LINK_PLANNED, ST_LINK_EXPORTED};
-    for (size_t i = 0; i < sizeof others / sizeof *others; i++)
-        if (strcmp(link->kind, others[i]) == 0)
-            return false;
-    return true;
-}
-
 static int add_unclear(struct task_import *m, const struct merged_task *t, const char *name)
 {
     if (!st_unclear_ops(&m->texts, t->entity, st_str_of(name), &m->ops[m->op_count]))
@@ -51,6 +19,43 @@ static int add_unclear(struct task_import *m, const struct merged_task *t, const
         m->has_unclear = true;
     }
     return STRATA_OK;
+}
+
+/* Adds an operation of this kind for each entity of `set` that `other` lacks. */
+static int add_difference(struct task_import *m, const struct merged_task *t, enum st_op_kind kind,
+                          struct st_task_set set, struct st_task_set other, unsigned *changed)
+{
+    struct st_map has = {0};
+    for (size_t i = 0; i < other.count; i++)
+        *st_map_at(&has, 0, st_str_of(other.entities[i])) = 1;
+
+    int code = has.failed ? st_lib_no_memory(m->s) : STRATA_OK;
+    for (size_t i = 0; i < set.count && code == STRATA_OK; i++) {
+        if (st_map_get(&has, 0, st_str_of(set.entities[i])) != 0)
+            continue;
+
+        struct st_str name = st_str_of(set.entities[i]);
+        if (kind == ST_OP_ADD && st_take_text(&name, ST_MISSING_LINK))
+            code = add_unclear(m, t, name.p);
+        else
+            st_import_add_link(m, kind, t->entity, "depends", set.entities[i]);
+        *changed |= ST_MERGE_BIT(ST_MERGE_DEPENDS);
+        if (code == STRATA_OK)
+            code = st_import_write_if_full(m);
+    }
+    (void)st_map_release(&has);
+    return code;
+}
+
+/* Whether the link is an attribute of the task, other than its dependencies. */
+static bool is_attribute(const struct strata_task_link *link)
+{
+    static const char *const others[] = {"depends",       STRATA_LINK_GROUP, STRATA_LINK_FORMER_KEY,
+                                         ST_LINK_PLANNED, ST_LINK_EXPORTED,  ST_LINK_AWAITED};
+    for (size_t i = 0; i < sizeof others / sizeof *others; i++)
+        if (strcmp(link->kind, others[i]) == 0)
+            return false;
+    return true;
 }
 
 static int add_other_link(struct task_import *m, const struct merged_task *t,

@@ -23,6 +23,8 @@
 #define ST_UNCLEAR_ATTRIBUTE "unclear"
 #define ST_MISSING_ID        "missing:"
 #define ST_MISSING_LINK      "#" ST_MISSING_ID
+/* The kind of an imported link that is a dependency on a key. If no task has that key, it is unclear. */
+#define ST_LINK_AWAITED "awaited"
 /* With its prefix, a longer name would be no valid link. Bytes. */
 #define ST_MISSING_NAME_SIZE_MAX (ST_NAME_SIZE_MAX - (sizeof ST_MISSING_LINK - 1))
 

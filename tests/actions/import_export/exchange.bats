@@ -37,7 +37,77 @@ comes_back() {
     same "$(ready)" "due later shelved"
 }
 
-@test "waits-for waits for an issue and its children" {
+@test "gates, messages, records of agents and templates are no work" {
+    issue footer
+    for kind in gate message agent; do
+        issue "$kind" "issue_type: \"$kind\""
+    done
+    issue template 'is_template: true'
+    issue release '' blocks gate
+    strata import in
+    same "$(ready)" footer
+    comes_back
+
+    jq -c 'if .id == "gate" then .status = "closed" else . end' in | strata import -
+    same "$(ready)" "footer release"
+    strata update 3 --state open
+    same "$(ready)" "footer message release"
+}
+
+@test "a task waits for what is outside the export, until it is released" {
+    issue login '' blocks external:api:login
+    try 0 import in
+    has "$stderr" "task 1 waits for \`external:api:login\`"
+    same "$(ready)" ""
+    has "$(strata list)" external:api:login
+    has "$(strata pending)" external:api:login
+    comes_back
+
+    strata dep remove 1 external:api:login
+    strata import in
+    same "$(ready)" login
+    hasnt "$(strata pending)" external:api:login
+}
+
+@test "a wait for an unknown issue ends with its dependency, or goes over to the issue" {
+    issue login '' blocks api-1
+    issue logout '' blocks api-2
+    issue profile '' blocks api-3
+    strata import in
+    jq -c 'if .id == "login" then del(.dependencies) else . end' in >later
+    strata import later
+    same "$(ready)" login
+
+    echo '{"id":"api-2","title":"api"}' | strata import - --format beads
+    same "$(ready)" "api login"
+    finish 4
+    same "$(ready)" "login logout"
+    strata import later
+    same "$(ready)" "login logout"
+    jq -c 'del(.dependencies)' in | strata import - --overwrite
+    same "$(ready)" "login logout profile"
+}
+
+@test "bd show tells that an issue outside the file is closed" {
+    echo '[{"id":"a-1","title":"a","dependencies":[{"id":"a-0","status":"closed","dependency_type":"blocks"}]}]' >in
+    strata import in --format beads
+    same "$(ready)" a
+}
+
+@test "the options of waits-for" {
+    issue spawner
+    issue first 'status: "closed"' parent-child spawner
+    issue second '' parent-child spawner
+    issue any '' waits-for spawner
+    issue idle
+    issue early '' waits-for idle
+    issue late '' waits-for idle
+    jq -c '{any: {gate: "any-children"}, late: {also_blocks: true}}[.id] as $options |
+        if $options then .dependencies[0].metadata = ($options | tojson) else . end' in | strata import -
+    same "$(ready)" "any early idle second spawner"
+}
+
+@test "waits-for waits for the children of an issue" {
     issue spawner
     issue child '' parent-child spawner
     issue gate '' waits-for spawner

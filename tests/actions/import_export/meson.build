@@ -1,4 +1,5 @@
 command_tests += {'import-options': files('import_options.bats')}
+command_tests += {'beads-ready': files('beads_ready.py')}
 command_tests += {'exchange': files('exchange.bats')}
 command_tests += {'import-trackers': files('trackers.bats')}
 command_tests += {'round-trip': files('round_trip.bats')}

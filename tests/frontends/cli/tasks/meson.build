@@ -10,6 +10,5 @@ command_tests += {'plans-reviews': files('reviews.bats')}
 command_tests += {'plans-runs': files('runs.bats')}
 command_tests += {'plans-waiting': files('waiting.bats')}
 command_tests += {'tasks': files('tasks.bats')}
-command_tests += {'tasks-data': files('tasks_data.sh')}
 command_tests += {'twins': files('twins.bats')}
 command_tests += {'other-machine': files('other_machine.bats')}
