@@ -30,6 +30,10 @@ struct st_md_line {
     uint32_t depth;       /* how many items contain it */
     uint32_t level;       /* of a heading */
     enum st_md_kind kind;
+
+    /* Only st_entries_find() sets these: */
+    bool is_entry;          /* an item with a number, and a status below it */
+    bool lacks_indentation; /* only its author, and not Markdown, puts it into such an item */
 };
 
 /* A text that was read, and the memory of all strings that the functions below return. A zeroed

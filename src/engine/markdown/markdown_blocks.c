@@ -153,6 +153,13 @@ static void trim_heading(struct st_md_line *l)
         l->text = st_text_trim(l->text, "# \t");
 }
 
+/* `rest` follows a bullet or a number. Text from a web page may have a no-break space there. */
+static bool is_item_text(struct st_str rest)
+{
+    bool follows_no_break_space = rest.n > 0 && rest.p[-1] == '\xa0';
+    return follows_no_break_space || st_text_starts(st_text_trim(rest, "\\"), "[");
+}
+
 /* Finds "-[x] item", and items and tables that lack the blank line before them. */
 static void read_leniently(struct st_md_line *l, struct st_md_line *before)
 {
@@ -164,7 +171,7 @@ static void read_leniently(struct st_md_line *l, struct st_md_line *before)
         l->kind = ST_MD_RULE;
         if (in_table && (before->kind == ST_MD_TEXT || before->kind == ST_MD_MORE))
             before->kind = ST_MD_HEAD;
-    } else if (st_md_take_marker(&rest) && st_text_starts(st_text_trim(rest, "\\"), "[")) {
+    } else if (st_md_take_marker(&rest) && is_item_text(rest)) {
         l->depth = l->text.p > l->source.p ? l->depth + 1 : 1;
         l->kind = ST_MD_ITEM;
         l->text = rest;

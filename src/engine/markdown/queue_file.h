@@ -21,6 +21,7 @@
  *   st_queue_file_read()       the lines, tasks and sections of a text
  *   st_queue_file_renumber()   the text with ids in place of the numbers that its author chose
  *   st_queue_file_compare()    which task each line is, and what its author changed
+ *   st_queue_file_loss()       whether Strata has understood all that it would rewrite
  *   st_queue_file_new_tasks()  the tasks that the workspace lacks
  *   st_queue_file_write()      the text with each task as it is now, in the section of its state
  *   st_queue_file_restore()    the lines that an author with an older version has not seen
@@ -129,6 +130,19 @@ void st_queue_marker_name(struct st_str text, char name[ST_BLOCK_HASH_SIZE]);
 void st_queue_marker_add(struct st_buf *out, const char *name, uint64_t version);
 /* Appends the text with this name in its markers. If the name is NULL, leaves the markers out. */
 void st_queue_file_rename(struct st_str text, const char *name, struct st_buf *out);
+
+/* --- the check (queue_file_check.c) ----------------------------------------------------------- */
+
+struct st_queue_loss {
+    size_t line;     /* from 1; 0: none */
+    const char *why; /* static */
+};
+
+/* For printf, with the line, the file's name and `why`. */
+#define ST_QUEUE_LOSS_FORMAT "line %zu of %s is not understood: %s"
+
+/* The first line that would neither be part of a task nor stay in the file. Known tasks do not count. */
+struct st_queue_loss st_queue_file_loss(struct st_queue_file *f);
 
 /* --- numbers (queue_file_numbers.c) ----------------------------------------------------------- */
 

@@ -367,6 +367,52 @@ static void fill_item(struct sorting *s, const struct st_new_task *new, strata_t
     note_names(s, ABOVE, new->task);
 }
 
+/* --- fields of tasks that exist --------------------------------------------------------------- */
+
+/* With no dots, the write replaces nothing. So another value becomes a conflict. */
+static void add_new_value(struct st_view_call *c, struct st_str entity, const char *attribute,
+                          struct st_str value)
+{
+    struct st_view_fact fact = st_queue_fact(entity, attribute, value);
+    if (value.n > 0)
+        st_view_register_write(c, &fact, &fact, &(struct st_edit){0});
+}
+
+static void add_new_dependency(struct st_view_call *c, struct st_str entity,
+                               struct strata_task_link link)
+{
+    struct st_str name = st_str_of(link.key);
+    bool is_unclear = strcmp(link.kind, ST_LINK_UNCLEAR) == 0;
+    if (!is_unclear && strcmp(link.kind, "depends") != 0)
+        return;
+
+    struct st_str target = is_unclear ? st_queue_missing_link(c, name) : name;
+    struct st_view_fact fact = st_queue_fact(entity, "depends", target);
+    st_take_text(&name, "#");
+    if (!st_view_was_written(c, &fact, NULL))
+        st_view_wish_add(c,
+                         (struct st_wish){.kind = ST_WISH_DEPEND, .entity = entity, .value = name});
+}
+
+/* The adoption rewrites the fields of a line, also if the workspace has its task already. So the task gets each
+ * value that it never had. One that it had once shows only that the file is older. */
+static void add_new_fields(struct sorting *s, const struct st_file_task *task)
+{
+    struct st_view_call *c = s->call;
+    const strata_task_item *item = &task->planned->item;
+    struct st_str entity = st_queue_entity(c, task->number);
+    add_new_value(c, entity, "agent", st_str_of(item->agent));
+    add_new_value(c, entity, "channel", st_str_of(item->channel));
+    add_new_value(c, entity, "not_before", st_str_of(item->not_before));
+    if (item->priority != STRATA_PRIORITY_NONE && item->priority != ST_PRIORITY_DEFAULT) {
+        struct st_task_line line = {.priority = item->priority};
+        add_new_value(c, entity, "priority", st_queue_priority(&line));
+    }
+
+    for (size_t i = 0; i < item->link_count; i++)
+        add_new_dependency(c, entity, resolve(s, task, item->links[i]));
+}
+
 void st_queue_file_new_tasks(struct st_view_call *c, struct st_queue_file *f,
                              struct st_queue_origin origin, struct st_new_tasks *out)
 {
@@ -395,6 +441,12 @@ void st_queue_file_new_tasks(struct st_view_call *c, struct st_queue_file *f,
             sort_line(&s, &f->tasks[i]);
     for (size_t i = 0; c->code == ST_OK && i < out->count; i++)
         fill_item(&s, &out->list[i], &out->items[i]);
+
+    /* A file with a marker shows what some replica has recorded. */
+    bool is_own_text = origin.is_adopted_now && f->marker_count == 0;
+    for (size_t i = 0; c->code == ST_OK && is_own_text && i < f->task_count; i++)
+        if (f->tasks[i].fate == ST_FATE_KNOWN || f->tasks[i].fate == ST_FATE_DOUBLE)
+            add_new_fields(&s, &f->tasks[i]);
 
     st_view_allocated(c, st_map_release(&s.seen));
     st_rendering_release(&s.queue);

@@ -17,6 +17,7 @@ struct placed_task {
     size_t target;      /* the section to which it goes, or STAYS */
     size_t next;        /* the next one with this target, from 1 */
     size_t outdent;     /* how many characters its lines lose at their start */
+    size_t indent;      /* how many spaces those get that lack their indentation */
     size_t last_line;   /* of the file that belongs to it */
     bool begins_notes;  /* its line was the last one to be written */
 };
@@ -375,16 +376,31 @@ static void add_task_line(struct file_writing *w, size_t i, uint32_t level)
     task->begins_notes = level == 0;
 }
 
+/* Only a status has tied this line to its numbered entry, and that goes into the box. */
+static void add_missing_indentation(struct file_writing *w, const struct st_file_line *line)
+{
+    struct placed_task *task = &w->tasks[line->task - 1];
+    const struct st_md_line *entry = w->f->lines[w->f->tasks[line->task - 1].line].read;
+    size_t needed = (size_t)(entry->text.p - entry->source.p);
+    if (indentation(line->text) + task->indent < needed)
+        task->indent = needed - indentation(line->text);
+    st_buf_printf(&w->text, "%*s", (int)task->indent, "");
+}
+
 /* If a field stood between a title and a paragraph, the paragraph must not join the title now. */
 static void add_note(struct file_writing *w, const struct st_file_line *line)
 {
     struct placed_task *task = &w->tasks[line->task - 1];
-    bool is_paragraph = line->read != NULL && line->read->kind == ST_MD_MORE;
+    bool gets_indented = line->read != NULL && line->read->lacks_indentation;
+    bool is_paragraph = line->read != NULL && (line->read->kind == ST_MD_MORE ||
+                                               (gets_indented && line->read->kind == ST_MD_TEXT));
     struct st_str value;
     if (task->begins_notes && is_paragraph && st_field_first(line->read, &value) == ST_FIELD_NONE)
         add_blank(w);
     task->begins_notes = false;
 
+    if (gets_indented)
+        add_missing_indentation(w, line);
     st_buf_add_str(&w->text, outdented(line->text, task->outdent));
     end_line(w, line->read == NULL, true);
 }

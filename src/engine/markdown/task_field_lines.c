@@ -33,6 +33,18 @@ static void add_names(struct st_md *md, struct st_listed *task, enum st_task_fie
     md->failed = md->failed || all->failed;
 }
 
+/* Whether a field keeps all that its words say. */
+static bool says_only_value(enum st_task_field field, struct st_str words)
+{
+    if (field == ST_FIELD_STATUS || (field == ST_FIELD_PRIORITY && st_word_priority(words) >= 0))
+        return !st_word_has_remark(words);
+    if (st_word_is_none(words))
+        return st_word_is_only_none(words);
+    if (field >= ST_FIELD_DEPENDS)
+        return st_word_is_only_names(words);
+    return field != ST_FIELD_PRIORITY;
+}
+
 bool st_listed_set(struct st_md *md, struct st_listed *task, enum st_task_field field,
                    struct st_str value)
 {
@@ -40,21 +52,23 @@ bool st_listed_set(struct st_md *md, struct st_listed *task, enum st_task_field 
     bool adds = field >= ST_FIELD_DEPENDS;
     if (field == ST_FIELD_NONE || (to->n > 0 && !adds))
         return false;
-    if (field != ST_FIELD_TITLE)
-        value = st_text_trim(st_md_words(md, value), "*_ ");
-    if (field == ST_FIELD_PRIORITY && st_word_priority(value) < 0)
-        return st_word_is_none(value);
+    if (field == ST_FIELD_TITLE) {
+        *to = value;
+        return true;
+    }
 
-    bool has_value =
-        field <= ST_FIELD_STATUS || field == ST_FIELD_PRIORITY || !st_word_is_none(value);
+    /* The words lack the address of a link, and comments. */
+    bool has_hidden_text = st_text_find(value, "](") != NULL || st_text_find(value, "<!--") != NULL;
+    value = st_text_trim(st_md_words(md, value), "*_ ");
+
+    bool has_value = field == ST_FIELD_STATUS || !st_word_is_none(value);
+    if (field == ST_FIELD_PRIORITY)
+        has_value = st_word_priority(value) >= 0;
     if (has_value && adds)
         add_names(md, task, field, value);
     else if (has_value)
         *to = value;
-
-    if (field == ST_FIELD_STATUS || field == ST_FIELD_PRIORITY)
-        return !st_word_has_remark(value);
-    return !adds || st_text_find(value, "(") == NULL;
+    return !has_hidden_text && says_only_value(field, value);
 }
 
 void st_listed_fill(struct st_md *md, const struct st_listed *task, struct st_task_line *line)
@@ -121,12 +135,18 @@ enum st_task_field st_field_first(const struct st_md_line *l, struct st_str *val
     return take_field(l, &rest, value);
 }
 
-bool st_field_has_status(const struct st_md_line *l)
+bool st_field_status(const struct st_md_line *l, struct st_str *value)
 {
-    for (struct st_str rest = l->text, value; rest.n > 0;)
-        if (take_field(l, &rest, &value) == ST_FIELD_STATUS)
+    for (struct st_str rest = l->text; rest.n > 0;)
+        if (take_field(l, &rest, value) == ST_FIELD_STATUS)
             return true;
     return false;
+}
+
+bool st_field_has_status(const struct st_md_line *l)
+{
+    struct st_str value;
+    return st_field_status(l, &value);
 }
 
 bool st_listed_read_line(struct st_md *md, struct st_listed *task, const struct st_md_line *l)

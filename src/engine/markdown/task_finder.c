@@ -177,6 +177,9 @@ static size_t read_below(struct finder *r, size_t i)
     struct st_str value = {0};
     enum st_task_field field = st_field_first(l, &value);
     bool direct = l->depth <= open_line(r)->depth + 1 && r->section <= task->first + 1;
+    if (direct && task->fields[ST_FIELD_STATUS].n > 0 && st_field_has_status(l))
+        task->has_further_status = true;
+
     bool whole = direct && st_listed_read_line(r->md, task, l);
     bool ornament = l->kind == ST_MD_COMMENT ||
                     (l->kind == ST_MD_RULE && l->depth == 0 && l->source.p[0] != '|');
@@ -351,6 +354,8 @@ static size_t read_line(struct finder *r, size_t i)
     if (st_form_has_marks(l) &&
         (st_form_has_title(l) || !in_item(r) || st_text_find(l->text, "[seq:") != NULL))
         return read_item(r, i, r->implied);
+    if (l->is_entry && !r->records)
+        return read_item(r, i, NULL);
     if (plan && l->kind == ST_MD_HEADING)
         return read_heading(r, i);
     if (plan && l->kind == ST_MD_HEAD && !r->records &&
@@ -390,6 +395,9 @@ static size_t find_tasks(struct st_task_list *list, struct st_md *md,
     list->left_out = (const char **)calloc(md->count + 1, sizeof *list->left_out);
     list->roles = calloc(md->count + 1, sizeof *list->roles);
     md->failed = md->failed || list->left_out == NULL || list->roles == NULL;
+
+    if (view == NULL)
+        st_entries_find(md);
 
     size_t first = view ? 0 : front_matter_end(md);
     for (size_t i = first; !md->failed && i < md->count;)

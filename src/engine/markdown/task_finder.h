@@ -4,6 +4,7 @@
  *   - [ ] title            an item with a box; the text below it belongs to it
  *   [seq:57] title         a line that begins with marks, with or without a bullet
  *   ## title               a heading with a box, or with "Status: ..." below it
+ *   1) title               an item with a number, and with "Status: ..." below it
  *   | Task | Status |      a row of such a table
  *   - ID: 7                a record, with "Title: ..." below it
  *
@@ -27,6 +28,7 @@ struct st_listed {
     struct st_buf notes;
     size_t notes_first;            /* the index of their first line */
     struct st_buf depends, blocks; /* the memory of these two fields */
+    bool has_further_status;       /* its notes have a second one, which may be another entry's */
 
     /* Only in a plan, not in a view: */
     bool optional;       /* Kiro's star stands behind its box, or that of a task around it */
@@ -104,6 +106,8 @@ bool st_listed_read_line(struct st_md *md, struct st_listed *task, const struct 
 void st_listed_read_title(struct st_md *md, struct st_listed *task, bool numbers_with_p);
 /* The field with which the line begins. */
 enum st_task_field st_field_first(const struct st_md_line *l, struct st_str *value);
+/* Whether any field of the line is a status. */
+bool st_field_status(const struct st_md_line *l, struct st_str *value);
 bool st_field_has_status(const struct st_md_line *l);
 /* Reads the table whose head is this line. Returns the index behind its last row. */
 size_t st_task_table_read(struct st_task_list *list, size_t head);
@@ -118,7 +122,7 @@ void st_task_list_read_sections(struct st_task_list *list, size_t first);
 void st_task_list_add_named_headings(struct st_task_list *list, size_t first);
 void st_task_list_share_text(struct st_task_list *list, size_t first);
 
-/* --- what a line looks like (task_forms.c and task_headings.c) -------------------------------- */
+/* --- what a line looks like (task_forms.c, task_entries.c, task_headings.c) ------------------- */
 
 size_t st_form_indentation(const struct st_md_line *l);
 enum st_box_found st_form_box(const struct st_md_line *l);
@@ -145,8 +149,13 @@ struct st_record_form {
 /* Looks for a record: fields without a title above them, of which ID or Title is the first. */
 struct st_record_form st_form_record(const struct st_md *md, size_t first);
 
+/* Marks the numbered entries, and puts the lines below them into them. */
+void st_entries_find(struct st_md *md);
+
 /* Whether a status below the heading makes it a task. `is_first`: no heading or task precedes it. */
 bool st_heading_has_own_status(const struct st_md *md, size_t heading, bool is_first);
+/* "Task 3: title" and "T-12 title", but not "3. Scope" or "P1". */
+bool st_heading_is_named_like_a_task(const struct st_md *md, size_t heading);
 /* Whether it is named like a task, and no tasks stand below it. */
 bool st_heading_looks_like_task(const struct st_md *md, size_t heading);
 /* Whether the table with this head lists the fields of one task. */

@@ -3,14 +3,14 @@
 
 #include <ctype.h>
 
-/* Whether a status stands below the heading, and belongs to no box. */
+/* Whether a status stands below the heading, and belongs to no box or entry. */
 static bool has_status(const struct st_md *md, size_t heading)
 {
     bool in_box = false;
     for (size_t i = heading + 1; i < md->count && md->lines[i].kind != ST_MD_HEADING; i++) {
         const struct st_md_line *l = &md->lines[i];
         if (l->depth == (l->kind == ST_MD_ITEM))
-            in_box = st_form_box(l) != ST_NO_BOX;
+            in_box = st_form_box(l) != ST_NO_BOX || l->is_entry;
         in_box = in_box || st_form_has_marks(l);
         if (!in_box && l->depth <= 1 && st_field_has_status(l))
             return true;
@@ -44,9 +44,11 @@ bool st_heading_is_table_of_fields(const struct st_md *md, size_t head)
 static bool begins_tasks(const struct st_md *md, size_t i)
 {
     const struct st_md_line *l = &md->lines[i];
-    return l->kind == ST_MD_HEADING ? has_status(md, i)
-           : l->kind == ST_MD_HEAD  ? !st_heading_is_table_of_fields(md, i)
-                                    : st_form_box(l) == ST_KNOWN_BOX || st_form_has_marks(l);
+    if (l->kind == ST_MD_HEADING)
+        return has_status(md, i);
+    if (l->kind == ST_MD_HEAD)
+        return !st_heading_is_table_of_fields(md, i);
+    return l->is_entry || st_form_box(l) == ST_KNOWN_BOX || st_form_has_marks(l);
 }
 
 static bool has_tasks(const struct st_md *md, size_t heading)
@@ -60,9 +62,9 @@ static bool has_tasks(const struct st_md *md, size_t heading)
     return false;
 }
 
-/* "Task 3: title" and "T-12 title", but not "3. Scope" or "P1". */
-static bool is_named_like_a_task(struct st_str title)
+bool st_heading_is_named_like_a_task(const struct st_md *md, size_t heading)
 {
+    struct st_str title = md->lines[heading].text;
     struct st_str label = st_word_label(title);
     return label.n > 0 && !isdigit((unsigned char)title.p[0]) &&
            !st_word_in(label, "p0,p1,p2,p3,p4");
@@ -93,5 +95,5 @@ bool st_heading_has_own_status(const struct st_md *md, size_t heading, bool is_f
 
 bool st_heading_looks_like_task(const struct st_md *md, size_t heading)
 {
-    return is_named_like_a_task(md->lines[heading].text) && !has_tasks(md, heading);
+    return st_heading_is_named_like_a_task(md, heading) && !has_tasks(md, heading);
 }

@@ -242,6 +242,14 @@ static bool is_whole_remark(const struct hold_scan *s, struct st_str clause)
     return s->edge >= EDGE_SENTENCE || (behind.n == 0 && is_capitals(clause));
 }
 
+/* "Depends on: none - it can start now" */
+static bool names_none(struct st_str field)
+{
+    field = st_text_cut(field, CLAUSE_SIZE_MAX);
+    st_take_until(&field, ':');
+    return st_text_trim(field, "*_ ").n > 0 && st_word_is_none(field);
+}
+
 static bool may_hold(const struct hold_scan *s, struct st_str clause)
 {
     bool describes =
@@ -250,9 +258,9 @@ static bool may_hold(const struct hold_scan *s, struct st_str clause)
         return false;
 
     /* The notes keep a field that says more than its names: "Depends on: T1 (only its tests)". */
-    bool is_field = s->place == ST_IN_NOTE && s->task->fields[ST_FIELD_DEPENDS].n > 0 &&
+    bool is_field = s->place == ST_IN_NOTE &&
                     begins_with(clause, "depends on,blocked by,blocked on,waiting for,waiting on");
-    if (is_field)
+    if (is_field && (s->task->fields[ST_FIELD_DEPENDS].n > 0 || names_none(s->rest)))
         return false;
     if (begins_with(clause, plain_holds) || waits_for_consent(clause))
         return true;

@@ -328,6 +328,14 @@ static bool link_names(struct st_plan *p, size_t i, struct st_str names, bool bl
 }
 
 /* "Requires: a fast disk" may name no task at all, so the notes keep what is not found. */
+static void keep_in_notes(struct st_listed *t, const char *name, struct st_str text)
+{
+    bool noted = t->notes.n > 0 && memmem(t->notes.p, t->notes.n, text.p, text.n) != NULL;
+    if (!noted && t->notes.n + text.n + 16 < STRATA_VALUE_SIZE_MAX)
+        st_buf_printf(&t->notes, "%s%s: %.*s", t->notes.n > 0 ? "\n" : "", name, (int)text.n,
+                      text.p);
+}
+
 static void link_field(struct st_plan *p, size_t i, enum st_task_field field)
 {
     struct st_listed *t = &p->list.tasks[i];
@@ -339,10 +347,7 @@ static void link_field(struct st_plan *p, size_t i, enum st_task_field field)
         return;
     p->list.left_out[t->end - 1] =
         blocks ? "`Blocks` names no task of this file" : unknown_dependency(p);
-    bool noted = t->notes.n > 0 && memmem(t->notes.p, t->notes.n, text.p, text.n) != NULL;
-    if (!noted && t->notes.n + text.n + 16 < STRATA_VALUE_SIZE_MAX)
-        st_buf_printf(&t->notes, "%s%s: %.*s", t->notes.n > 0 ? "\n" : "",
-                      blocks ? "Blocks" : "Depends on", (int)text.n, text.p);
+    keep_in_notes(t, blocks ? "Blocks" : "Depends on", text);
 }
 
 static struct st_planned *parent_of(struct st_plan *p, size_t i)
@@ -371,6 +376,8 @@ static void link_parent(struct st_plan *p, size_t i)
     struct st_planned *task = &p->tasks[i];
     struct st_planned *parent = parent_of(p, i);
     task->item.parent = parent != NULL && parent != task ? parent->item.key : task->parent.p;
+    if (p->is_queue && parent == NULL && p->list.tasks[i].fields[ST_FIELD_PARENT].n > 0)
+        keep_in_notes(&p->list.tasks[i], "Parent", task->parent);
     if (parent != NULL && parent != task && parent->item.key != NULL)
         task->outer = parent;
     if (parent == NULL || parent->label.n == 0 ||

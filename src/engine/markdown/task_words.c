@@ -91,6 +91,11 @@ bool st_word_is_none(struct st_str text)
     return text.n == 0 || st_word_in(text, "none,n/a,nothing,no dependencies,unassigned,tbd,null");
 }
 
+bool st_word_is_only_none(struct st_str text)
+{
+    return main_words(text).n == bare(text).n;
+}
+
 enum st_task_field st_word_field(struct st_str name, bool column)
 {
     static const char *const names[ST_FIELD_COUNT][2] = {
@@ -253,6 +258,7 @@ enum st_box_found st_word_take_box(struct st_str *text, const char **state)
 /* --- names ------------------------------------------------------------------------------------ */
 
 static const char fillers[] = "task,tasks,step,steps,issue,issues,item,subtask,and";
+static const char range_words[] = "through,thru,to";
 
 struct st_str st_word_label(struct st_str title)
 {
@@ -325,7 +331,7 @@ static void add_numbers(struct st_md *md, struct st_buf *out, struct st_str text
         if (st_text_has_digit(word) && (expected || st_text_find(written, "#") != NULL)) {
             struct st_str rest = text, link = st_take_until(&rest, ' ');
             struct st_str last = bare(st_take_until(&rest, ' '));
-            bool range = st_word_in(link, "through,thru,to") && st_text_has_digit(last);
+            bool range = st_word_in(link, range_words) && st_text_has_digit(last);
             add_name(out, range ? st_md_join(md, word, "..", last) : word);
             text = range ? rest : text;
             expected = written.p[written.n - 1] != ':';
@@ -347,6 +353,34 @@ static struct st_str take_part(struct st_str *text)
         depth += (c == '(') - (c == ')');
     }
     return st_line_trim(part);
+}
+
+/* A part without a number is a name as a whole. */
+static bool is_only_name(struct st_str part)
+{
+    if (st_word_is_none(part))
+        return st_word_is_only_none(part);
+    if (!st_text_has_digit(part))
+        return true;
+
+    while (part.n > 0) {
+        struct st_str word = bare(st_take_until(&part, ' '));
+        bool is_link = word.n == 0 || st_word_in(word, fillers) || st_word_in(word, range_words);
+        if (!is_link && !st_text_has_digit(word))
+            return false;
+    }
+    return true;
+}
+
+bool st_word_is_only_names(struct st_str text)
+{
+    if (st_text_find(text, "(") != NULL)
+        return false;
+
+    while (text.n > 0)
+        if (!is_only_name(take_part(&text)))
+            return false;
+    return true;
 }
 
 struct st_str st_word_names(struct st_md *md, struct st_str text)

@@ -25,6 +25,8 @@ bool st_word_same(struct st_str a, struct st_str b);
 bool st_word_in(struct st_str text, const char *list);
 /* "", "-", "none", "n/a" and the like. */
 bool st_word_is_none(struct st_str text);
+/* For such a text: false if it has a remark, as "none, but ask Ann" has. */
+bool st_word_is_only_none(struct st_str text);
 /* What "Blocked by" or "Owner" names. A column has more names than a line below a task has. */
 enum st_task_field st_word_field(struct st_str name, bool column);
 /* The state that the text names and nothing else: "✅ Done". NULL if there is none. */
@@ -53,5 +55,7 @@ bool st_word_take_commit_scope(struct st_str *text);
 bool st_word_names_tasks(struct st_str text);
 /* The tasks that a text names, with commas: "A-1 and A-3", "tasks 2-4", "the map (#3 ✓)". */
 struct st_str st_word_names(struct st_md *md, struct st_str text);
+/* Whether those names are all that the text says. "A-1 after the rain" says more. */
+bool st_word_is_only_names(struct st_str text);
 
 #endif

@@ -247,9 +247,14 @@ static int refuse_adoption(strata *s, int code)
 }
 
 /* Once the file is adopted, refused lines stay as text, and the next edit tries them again. */
-static int add_tasks(struct st_queue_update *u, const struct st_new_tasks *new, size_t *added)
+static int add_tasks(struct st_queue_update *u, const struct st_new_tasks *new,
+                     struct st_queue_loss loss, size_t *added)
 {
-    int code = st_adopted_add_tasks(u->s, u->e->path, new, &u->call.arena);
+    int code;
+    if (loss.line != 0)
+        code = st_lib_fail(u->s, ST_INVALID, ST_QUEUE_LOSS_FORMAT, loss.line, u->e->path, loss.why);
+    else
+        code = st_adopted_add_tasks(u->s, u->e->path, new, &u->call.arena);
     *added = code == STRATA_OK ? new->count : 0;
     if (!st_files_is_refusal(code))
         return code;
@@ -328,8 +333,11 @@ static int record(struct st_queue_update *u)
     struct st_new_tasks new = {0};
     strata *s = u->s;
     int code = memory_code(s, st_queue_file_compare(&u->file, u->base, &edits));
-    if (code == STRATA_OK)
-        code = find_changes(u, &edits, &ops, &new);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_queue_loss loss = st_queue_file_loss(&u->file);
+    code = find_changes(u, &edits, &ops, &new);
     if (code != STRATA_OK)
         return code;
     if (new.awaited > 0)
@@ -340,7 +348,7 @@ static int record(struct st_queue_update *u)
 
     size_t added = 0, refused = 0;
     if (code == STRATA_OK)
-        code = add_tasks(u, &new, &added);
+        code = add_tasks(u, &new, loss, &added);
     if (code == STRATA_OK && edits.held_count > 0)
         code = st_view_missing_ask(s, u->e, &edits);
     if (code == STRATA_OK && edits.held_count > 0)

@@ -15,6 +15,7 @@
 #include "base/util/hash_map.h"
 #include "base/util/text_encoding.h"
 #include "base/util/text_scan.h"
+#include "engine/markdown/queue_file.h"
 #include "engine/privacy/client_homes.h"
 #include "frontends/cli/common/git_call.h"
 
@@ -374,12 +375,21 @@ static void check_joining_queue(struct share *sh, const struct st_previewed_file
     if (bytes == NULL)
         return;
 
-    (void)st_text_to_utf8((struct st_str){bytes, size}, &form, &store);
+    struct st_queue_file queue = {0};
+    struct st_queue_loss loss = {0};
+    struct st_str text = st_text_decode((struct st_str){bytes, size}, &form, &store);
+    if (form.bad_line == 0 && st_queue_file_read(text, &queue) == ST_OK)
+        loss = st_queue_file_loss(&queue);
+    st_queue_file_release(&queue);
     free(bytes);
+
+    const char *hint = "nothing was changed; fix that, and run `strata share` again";
     if (form.bad_line != 0)
-        (void)cli_refuse(sh->c, STRATA_INVALID,
-                         "nothing was changed; fix that, and run `strata share` again",
-                         "line %zu of %s %s", form.bad_line, file->path, st_text_problem(&form));
+        (void)cli_refuse(sh->c, STRATA_INVALID, hint, "line %zu of %s %s", form.bad_line,
+                         file->path, st_text_problem(&form));
+    else if (loss.line != 0)
+        (void)cli_refuse(sh->c, STRATA_INVALID, hint, ST_QUEUE_LOSS_FORMAT, loss.line, file->path,
+                         loss.why);
 }
 
 static void compare_file(void *arg, const struct st_previewed_file *file)

@@ -452,8 +452,10 @@ static int adopt_queue(struct share *sh, const char *path)
     if (code != STRATA_INVALID && code != STRATA_CONFLICT && code != STRATA_NOT_FOUND)
         return outcome(sh, code);
 
-    cli_warn(c, "%s was not adopted: %s; fix that, and run `strata share` again", path,
-             strata_last_error(sh->s)->message);
+    cli_warn(c,
+             "%s was not adopted, and is shared as a plain note: %s; fix that, and run `strata "
+             "share` again",
+             path, strata_last_error(sh->s)->message);
     return 0;
 }
 

@@ -58,6 +58,8 @@ test('queue-pulls', files('queue_pulls.py'), env: cli_env + in_memory, depends: 
 foreach view : ['queue', 'facts']
   test('versions-' + view, files('queue_versions.py'), args: view, env: cli_env, depends: strata, timeout: 300)
 endforeach
+command_tests += {'adopt-entries': files('adopt_entries.bats')}
+test('adoption-properties', files('adoption_properties.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
 command_tests += {'adopt-restored': files('adopt_restored.bats')}
 test('concurrent-saves', files('concurrent_saves.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
 test('privacy-properties', files('privacy_properties.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
