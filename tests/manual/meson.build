@@ -2,6 +2,7 @@
 test('manual-links', files('page_links.py'))
 test('manual-environment-variables', files('environment_variables.py'))
 test('manual-retired-phrases', files('retired_phrases.py'))
+test('manual-scope', files('scope.py'))
 test('manual-site', files('built_site.py'), timeout: 600)
 test('manual-bare-make', bats, args: files('bare_make.bats'))
 test('manual-debugging-commands', bats, args: files('debugging_commands.bats'), env: cli_env, depends: strata, timeout: 600)
