@@ -44,3 +44,22 @@ teardown() {
     done
     same "$(ask events -H 'Last-Event-ID: 0_0' | sed -n 's/^event: //p; /^change/q' | uniq | xargs)" "hello entry change"
 }
+
+@test "the server executes a new program in its own process" {
+    mkdir bin
+    cp "$STRATA" "$STRATA-serve" bin
+    bin/strata serve --port 0 --json >started 3>&- &
+    server=$!
+    eventually test -s started
+    read -r port key <"$XDG_STATE_HOME"/strata/serve/*/link
+    shows_task() {
+        curl -sS --noproxy '*' -H "Authorization: Bearer $key" "http://127.0.0.1:$port/api/show?arg=1" | jq -e '.data.title == "first"'
+    }
+    shows_task
+    sleep 1 # the server notes its program after it has begun to answer
+
+    cp "$STRATA-serve" bin/new
+    mv bin/new bin/strata-serve
+    eventually test "/proc/$server/exe" -ef bin/strata-serve
+    shows_task
+}
