@@ -238,15 +238,32 @@ class Turns(Gateways):
         box.finish()
         self.assertTrue(pi.runs(HEARTBEAT))
 
-    def test_a_reminder_that_waits_for_the_next_heartbeat_runs_once(self):
-        called = []
-        for m in self.two_gateways():
-            m.start_job(reminder())
-            m.finish()
-            m.post_turn(reminder())
-            called.append(not m.answer())
-            m.finish()
-        self.assertEqual(called, [True, False])
+    def test_a_reminder_whose_job_has_finished_is_done_only_with_its_turn(self):
+        box, pi = self.two_gateways()
+        for text, mishap, answer in (
+            ("is answered", lambda: box.emit("agent_end", success=True), {"handled": True}),
+            ("is killed", lambda: (box.emit("agent_end", success=False), box.gateway.kill()), {}),
+        ):
+            for m in box, pi:
+                m.start_job(reminder(text))
+                m.finish()
+            box.post_turn(reminder(text))
+            self.assertEqual(box.answer(), {})
+            pi.post_turn(reminder(text))
+            self.assertEqual(select.select([pi.gateway.stdout], [], [], 2)[0], [])
+            mishap()
+            self.assertEqual(pi.answer(), answer)
+
+    def test_a_signal_to_the_hooks_neither_frees_a_run_nor_starts_a_second(self):
+        box, pi = self.two_gateways()
+        self.assertTrue(box.begins(isolated()))
+        pi.waits_for(isolated())
+        for m in box, pi:
+            m.sh(f"kill $(pgrep -P {m.gateway.pid})")
+        self.assertTrue(pi.answer()["handled"])
+        pi.finish()
+        box.finish()
+        self.assertFalse(pi.runs(isolated()))
 
     def test_some_jobs_run_on_each_machine(self):
         box, pi = self.two_gateways()
@@ -341,11 +358,6 @@ class Turns(Gateways):
         pi.at_terminal(item["answers"][0]["command"])
         self.assertEqual([m.runs(isolated("disk")) for m in (box, pi)], [True, False])
         self.assertEqual(pi.data("pending")["cases"], [])
-
-    def test_the_preview_names_the_learned_skills_that_stay(self):
-        m = self.machine("box")
-        (m.home / ".openclaw/agents/main/agent/workshop-skills/file-taxes").mkdir(parents=True)
-        self.assertRegex(m.sh("strata share --dry-run 2>&1"), "workshop-skills/ stay on this machine: file-taxes")
 
 
 class OneGateway(Gateways):

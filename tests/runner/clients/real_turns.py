@@ -278,6 +278,10 @@ class Turns(unittest.TestCase):
         self.add(reminder("reminder", at()))
         self.assert_runs_once("reminder")
 
+    def test_a_reminder_that_waits_for_a_heartbeat_ends_with_its_turn(self) -> None:
+        self.add(reminder("later", at()) | {"wakeMode": "next-heartbeat"})
+        self.assert_runs_once("later")
+
     def test_some_jobs_take_no_turns(self) -> None:
         self.pi.add(isolated("only-pi", at()))
         self.add(isolated("disk", at()) | {"name": "disk @here"})

@@ -9,6 +9,8 @@
  * A job with an interval has `every_ms` in place of `cron` and `zone`. For the other members, see struct st_turn_job.
  * If the ledger has granted the run, this process holds it until more input comes. Anything but `done` frees the
  * run for another Gateway. So does the end of the input, which is how a Gateway's death shows.
+ * A service manager signals this process together with its Gateway, which may still finish its turn. So only the end
+ * of the input ends this process.
  * Without an answer, the Gateway runs the job.
  */
 #include "frontends/cli/agents/client_setup.h"
@@ -20,10 +22,20 @@
 #include "base/pure/time_zone.h"
 #include "engine/core/agent_address.h"
 
+#include <errno.h>
+#include <signal.h>
+
 /* Between two readings of a run that is active elsewhere. Each is a fetch. Milliseconds. */
 #define WAIT_MS 5000
 /* A run whose end is not recorded may be repeated. So the report outlasts an outage of an hour. Milliseconds. */
 #define REPORT_MS (60 * 60 * 1000)
+
+static volatile sig_atomic_t is_ending;
+
+static void note_signal(int)
+{
+    is_ending = true;
+}
 
 static const char *note_on(struct cli *c, const struct st_turn *turn)
 {
@@ -43,14 +55,16 @@ static const char *note_on(struct cli *c, const struct st_turn *turn)
 static bool hears_done(void)
 {
     char word[8] = "";
-    return st_input_read(word, sizeof word - 1) > 0 && strcmp(word, "done\n") == 0;
+    while (st_input_read(word, sizeof word - 1) < 0 && errno == EINTR)
+        continue;
+    return strcmp(word, "done\n") == 0;
 }
 
 static void report(struct cli *c, const struct st_turn *turn, bool is_done)
 {
     uint64_t deadline_ms = st_clock_ms(ST_CLOCK_AWAKE) + REPORT_MS;
     /* A failure needs no retry, since the end of this process frees the run too. */
-    while (st_turn_end(c->s, turn, is_done) != STRATA_OK && is_done &&
+    while (st_turn_end(c->s, turn, is_done) != STRATA_OK && is_done && !is_ending &&
            st_clock_ms(ST_CLOCK_AWAKE) < deadline_ms)
         st_sleep_ms(WAIT_MS);
 }
@@ -74,7 +88,7 @@ static void report_skipped(struct cli *c, const struct st_turn_job *job)
 
 static bool gateway_gives_up(void)
 {
-    return st_fd_wait(fileno(stdin), WAIT_MS) != 0;
+    return is_ending || st_fd_wait(fileno(stdin), WAIT_MS) != 0;
 }
 
 static void take_turn(struct cli *c, const struct st_turn_job *job)
@@ -109,6 +123,7 @@ int hook_turn(struct cli *c)
 {
     struct hook h = {.c = c, .client = ST_RUN_CLIENT};
     hook_read(&h);
+    st_on_end_signals(note_signal);
 
     json_int_t every_ms = json_integer_value(json_object_get(h.input, "every_ms"));
     json_int_t previous_ms = json_integer_value(json_object_get(h.input, "previous_ms"));

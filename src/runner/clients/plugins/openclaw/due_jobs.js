@@ -8,6 +8,10 @@ import { agentsOf, settingsOf, stateOfProcess } from './program.js';
 const WATCH_MS = 25;
 // A reminder may wait for the next heartbeat, after its job has finished.
 const REMINDER_WAIT_MS = 24 * 60 * 60 * 1000;
+// OpenClaw retries a failed attempt of a turn after a short pause.
+const RETRY_WAIT_MS = 2 * 60 * 1000;
+// OpenClaw ends a turn of a heartbeat within this time. If it has reported nothing by then, the outcome is unknown.
+const ATTEMPT_MS = 10 * 60 * 1000;
 // These jobs work on their own machine's sessions, or the user has marked them.
 const LOCAL_NAME = /@here\s*$|^Memory Dreaming|^skill-collection-review/i;
 const LOCAL_TEXT = /^__openclaw_/;
@@ -22,6 +26,8 @@ const LOCAL_TEXT = /^__openclaw_/;
  * @property {NodeJS.Timeout} [watch]
  * @property {boolean} [hasHadTurn]
  * @property {import('./program.js').Turn} [turn]
+ * @property {string} [sessionKey] of its turn, if that has begun after the job has finished
+ * @property {NodeJS.Timeout} [deadline] for news of that turn
  */
 
 /** @type {Map<string | undefined, DueJob>} */
@@ -71,7 +77,33 @@ const watchEvents = async (openclaw, due) => {
 export const endJob = (due, isDone) => {
   if (dueJobs.get(due.id) === due) dueJobs.delete(due.id);
   clearInterval(due.watch);
+  clearTimeout(due.deadline);
   due.turn?.end(isDone);
+};
+
+/** @type {(due: DueJob, waitMs: number, isDone: boolean) => void} */
+const endJobAfter = (due, waitMs, isDone) => {
+  clearTimeout(due.deadline);
+  due.deadline = setTimeout(endJob, waitMs, due, isDone).unref();
+};
+
+/**
+ * The scheduler has finished this reminder before its turn. So only the turn's own end can tell the outcome.
+ * @type {(due: DueJob, sessionKey: string) => void}
+ */
+export const endWithTurn = (due, sessionKey) => {
+  due.sessionKey = sessionKey;
+  endJobAfter(due, ATTEMPT_MS, true);
+};
+
+/** @type {(context: HookContext) => DueJob[]} */
+const endingWithTurn = ({ sessionKey }) =>
+  [...dueJobs.values()].filter(due => sessionKey && due.sessionKey === sessionKey);
+
+/** @type {(attempt: AttemptEnd, context: HookContext) => void} */
+const noteAttemptEnd = ({ success, messages }, context) => {
+  const hasAnswered = success && messages?.at(-1)?.stopReason !== 'error';
+  for (const due of endingWithTurn(context)) endJobAfter(due, hasAnswered ? 0 : RETRY_WAIT_MS, hasAnswered);
 };
 
 /** @type {(openclaw: OpenClaw, change: CronChange) => Promise<void> | undefined} */
@@ -106,7 +138,7 @@ const noteFinish = change => {
 
   due.hasFinished = true;
   const stillWaits = change.status === 'ok' && isReminder(due.job) && !due.hasHadTurn;
-  if (stillWaits) setTimeout(endJob, REMINDER_WAIT_MS, due, false).unref();
+  if (stillWaits) endJobAfter(due, REMINDER_WAIT_MS, false);
   else endJob(due, hasSucceeded(change));
 };
 
@@ -116,6 +148,10 @@ export const followDueJobs = openclaw => {
     if (change.action === 'started') return noteStart(openclaw, change);
     if (change.action === 'finished') return noteFinish(change);
   });
+  openclaw.on('before_prompt_build', (_, context) => {
+    for (const due of endingWithTurn(context)) endJobAfter(due, ATTEMPT_MS, true);
+  });
+  openclaw.on('agent_end', noteAttemptEnd);
   // A Gateway can restart within its process, which frees no run by itself.
   openclaw.on('gateway_stop', () => dueJobs.forEach(due => endJob(due, false)));
 };

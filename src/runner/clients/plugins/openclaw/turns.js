@@ -1,5 +1,14 @@
 // Skips a scheduled turn before the model is called: if another Gateway has run its job, or if it is an idle heartbeat.
-import { dueJobs, endJob, eventQueues, followDueJobs, isHeartbeat, isReminder, textOf } from './due_jobs.js';
+import {
+  dueJobs,
+  endJob,
+  endWithTurn,
+  eventQueues,
+  followDueJobs,
+  isHeartbeat,
+  isReminder,
+  textOf,
+} from './due_jobs.js';
 import { startTurn } from './program.js';
 import { askWhatWaits } from './waking.js';
 
@@ -130,7 +139,10 @@ export const takeTurns = (openclaw, workspace) => {
     // A turn that has to run still claims its jobs, so that the other Gateways skip them.
     const isIdle = maySkip && (await isIdleHeartbeat(carried, agentId, prompt));
     const isWanted = !isIdle && (await anyRunsHere(carried, agentId, prompt));
-    for (const due of carried) if (due.hasFinished) endJob(due, true);
+    for (const due of carried.filter(due => due.hasFinished)) {
+      if (isWanted) endWithTurn(due, sessionKey);
+      else endJob(due, true);
+    }
     if (isWanted || !maySkip) return false;
 
     for (const { text, contextKey } of events)

@@ -41,6 +41,11 @@ interface CronChange {
   deliveryError?: string;
 }
 
+interface AttemptEnd {
+  success: boolean;
+  messages?: { stopReason?: string }[];
+}
+
 interface SystemEvent {
   text: string;
   contextKey?: string | null;
