@@ -4,6 +4,7 @@
  */
 #include "frontends/cli/agents/client_setup.h"
 
+#include "api/internal/front_sharing.h"
 #include "api/internal/replica_states.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/user_file.h"
@@ -135,10 +136,10 @@ static void warn_of_skills_in(struct cli *c, const char *folder, const char *hom
     const char *named = json_string_value(json_array_get(skills, 0));
     for (size_t i = 1; i < count && i < SKILLS_NAMED; i++)
         named = cli_format(c, "%s, %s", named, json_string_value(json_array_get(skills, i)));
-    cli_warn(
-        c,
-        "the learned skills in %s stay on this machine: %s%s. They travel if you share %s instead",
-        folder, named, count > SKILLS_NAMED ? ", and more" : "", home_dir);
+    cli_warn(c,
+             "the learned skills in %s stay on this machine: %s%s. To share them too, run `strata "
+             "share` in %s, with another repository",
+             folder, named, count > SKILLS_NAMED ? ", and more" : "", home_dir);
 }
 
 void client_home_warn_of_skills(struct cli *c, const char *tree)
@@ -149,6 +150,10 @@ void client_home_warn_of_skills(struct cli *c, const char *tree)
             continue;
 
         const char *dir = directory_of(c, home);
+        bool is_shared_apart = st_exists(cli_format(c, "%s/.git/strata/" ST_SHARE_FILE, dir));
+        if (is_shared_apart)
+            continue;
+
         const json_t *agents = names_in(c, cli_format(c, "%s/%s", dir, home->agents_folder));
         for (size_t k = 0; k < json_array_size(agents); k++) {
             const char *agent = json_string_value(json_array_get(agents, k));

@@ -57,7 +57,7 @@ titles() { # titles FOLDER
 
     echo 'Never push to main.' >>b/AGENTS.md
     syncs b a
-    same "$(titles a)" "an edit has separated AGENTS.md on a from its hard links"
+    same "$(titles a)" "an edit has cut the hard link between AGENTS.md and CLAUDE.md on a"
     same "$(cat a/CLAUDE.md)" 'Be brief.'
 
     (cd a && eval "$(strata pending --json | jq -r '.data.cases[0].answers[0].command')")
@@ -78,4 +78,21 @@ titles() { # titles FOLDER
     same "$(cat b/.openclaw/agents/main/agent/workshop-skills/taxes/SKILL.md)" 'Begin early.'
     same "$(cat b/.openclaw/agents/main/agent/models.json)" '{"of": "b"}'
     run ! hub_has 'a private chat'
+}
+
+@test "a second repository shares the learned skills beside a shared workspace" {
+    git init -q --bare --template= second
+    for machine in a b; do
+        put $machine/.openclaw/openclaw.json '{}'
+        put $machine/.openclaw/workspace/SOUL.md 'Be kind.'
+        put $machine/.openclaw/agents/main/agent/workshop-skills/$machine/SKILL.md "Learned on $machine."
+        at $machine person 0 -C $machine/.openclaw/workspace share "$HUB" --yes --name $machine
+        has "$output" "stay on this machine: $machine. To share them too"
+        at $machine person 0 -C $machine/.openclaw share "$TOP/second" --yes --name $machine
+        at $machine person 0 -C $machine/.openclaw/workspace share --dry-run
+        hasnt "$output" "learned skills"
+    done
+
+    same "$(cat b/.openclaw/agents/main/agent/workshop-skills/a/SKILL.md)" 'Learned on a.'
+    same "$(ls b/.openclaw/workspace)$(titles b/.openclaw)" SOUL.md
 }
