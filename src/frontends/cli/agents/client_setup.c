@@ -493,7 +493,7 @@ int client_setup_add(struct cli *c, const strata_init_result *made, struct clien
 /* Such a line stands for nothing outside the state. */
 static bool is_only_setting(const char *line)
 {
-    return strchr(line, ' ') == NULL;
+    return line[0] != '\0' && strchr(line, ' ') == NULL;
 }
 
 static bool undo_change(struct cli *c, const char *state_dir, const char *line,
