@@ -201,6 +201,25 @@ shares_with_hash() { # shares_with_hash HASH: of the remote, which is empty for 
     done
 }
 
+@test "it refuses until the rules of Syncthing are carried over" {
+    put a/.stignore '// mine' '!keep.md' private '(?d)*.tmp' /drafts '(?i)diary*' '#include more'
+    put a/private/d.md plain-diary
+    put a/MEMORY.md '- A note.'
+    person 4 -C a share "$HUB" --yes
+    has "$output" "keep local: private (?d)*.tmp /drafts (?i)diary* #include more"
+    [ ! -e a/.git ]
+
+    put a/.gitignore private '*.tmp' '(?i)diary*' '#include more'
+    person 4 -C a share "$HUB" --yes --except drafts/
+    has "$output" "keep local: (?i)diary* #include more"
+
+    sed -i '/diary\|include/d' a/.stignore
+    create --except drafts/
+    is_not_on_hub plain-diary
+    echo later >>a/.stignore
+    is_complete a
+}
+
 @test "it warns in a code repository, but not of an agent's scripts" {
     while read -r verdict paths; do
         rm -rf a
