@@ -30,9 +30,16 @@ typedef void leftover_visit(void *arg, const struct leftover *thing);
 
 /* Visits each thing. With `removes`, it first removes the thing if that is spare. */
 void leftovers_each(struct host *h, bool removes, leftover_visit *visit, void *arg);
-/* The same for the things of done and cancelled tasks, which count as spare even if they hold work. Here,
- * LEFTOVER_STAYS means a failure. Returns a code of strata.h. */
-int leftovers_of_tasks(struct host *h, bool removes, bool takes_failed, leftover_visit *visit,
+
+struct cleaning_request {
+    bool removes;
+    bool takes_failed;      /* the things of failed tasks count as spare, even if they hold work */
+    const json_t *given_up; /* so do those whose names are its keys; may be NULL */
+};
+#define LEFTOVER_OF_FAILED_TASK "the task has failed; --failed removes it"
+
+/* The same for the things of finished tasks. Here, LEFTOVER_STAYS means a failure. Returns a code of strata.h. */
+int leftovers_of_tasks(struct host *h, struct cleaning_request request, leftover_visit *visit,
                        void *arg);
 
 /* --- for leftovers*.c ------------------------------------------------------------------------- */
@@ -62,6 +69,8 @@ void leftover_unlock(const json_t *locks);
 
 /* leftovers_git.c */
 json_t *leftover_targets(struct leftover_walk *w); /* as the keys of a new object */
+bool leftover_is_on_a_target(struct leftover_walk *w, json_t *targets, const char *ref,
+                             const char *commit);
 void leftover_task_trees(struct leftover_walk *w);
 void leftover_references(struct leftover_walk *w);
 void leftover_check_trees(struct leftover_walk *w);

@@ -256,7 +256,8 @@ json_t *leftover_targets(struct leftover_walk *w)
     return targets;
 }
 
-static bool is_on_a_target(struct leftover_walk *w, json_t *targets, const struct reference *ref)
+bool leftover_is_on_a_target(struct leftover_walk *w, json_t *targets, const char *ref,
+                             const char *commit)
 {
     ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
     struct st_git *git = tree_git_in(&caller, w->trees.root);
@@ -268,10 +269,10 @@ static bool is_on_a_target(struct leftover_walk *w, json_t *targets, const struc
             continue;
 
         /* A branch that is a target has all its commits on a target, and is still their only place. */
-        if (strcmp(target.ref, ref->name) == 0)
+        if (strcmp(target.ref, ref) == 0)
             return false;
 
-        if (st_git_is_ancestor(tree_git_in(&caller, w->trees.root), ref->commit, target.ref))
+        if (st_git_is_ancestor(tree_git_in(&caller, w->trees.root), commit, target.ref))
             is_on_one = true;
     }
     return is_on_one;
@@ -296,7 +297,7 @@ static void judge_reference(struct leftover_walk *w, json_t *targets, const stru
     } else if (ref->tree[0] != '\0' && st_exists(ref->tree)) {
         keep(w, ref->name, what, LEFTOVER_IN_USE,
              host_format(w->h, "it is checked out in %s", ref->tree));
-    } else if (!is_on_a_target(w, targets, ref)) {
+    } else if (!leftover_is_on_a_target(w, targets, ref->name, ref->commit)) {
         keep(w, ref->name, what, LEFTOVER_HOLDS_WORK, TREE_HAS_COMMITS);
     } else {
         ST_AUTO(tree_caller_release) struct tree_caller caller = {0};

@@ -10,8 +10,9 @@
 
 struct cleaning {
     struct leftover_walk w;
-    bool takes_failed;
+    struct cleaning_request request;
     struct tree_caller caller;
+    json_t *targets;
     json_t *owners; /* for each commit that was handed in, its task */
 };
 
@@ -25,7 +26,7 @@ static enum standing standing_of(struct cleaning *c, const char *task)
         return GOES_ON;
 
     bool has_failed = strata_task_stage(&t) == STRATA_STAGE_FAILED;
-    return has_failed && !c->takes_failed ? MAY_BE_RETRIED : HAS_ENDED;
+    return has_failed && !c->request.takes_failed ? MAY_BE_RETRIED : HAS_ENDED;
 }
 
 /* What belongs to an unfinished task is no leftover, and is not even listed. */
@@ -33,9 +34,20 @@ static bool may_go(struct cleaning *c, const char *task, const char *name, const
 {
     enum standing standing = standing_of(c, task);
     if (standing == MAY_BE_RETRIED)
-        leftover_tell(&c->w, name, what, LEFTOVER_HOLDS_WORK,
-                      "the task has failed; --failed removes it");
+        leftover_tell(&c->w, name, what, LEFTOVER_HOLDS_WORK, LEFTOVER_OF_FAILED_TASK);
     return standing == HAS_ENDED;
+}
+
+static bool is_in_stage(struct cleaning *c, const char *task, enum strata_stage stage)
+{
+    strata_task t;
+    return strata_task_get(c->w.h->s, task, &t) == STRATA_OK && strata_task_stage(&t) == stage;
+}
+
+static bool is_given_up(struct cleaning *c, const char *task, const char *name)
+{
+    return json_object_get(c->request.given_up, name) != NULL ||
+           (c->request.takes_failed && is_in_stage(c, task, STRATA_STAGE_FAILED));
 }
 
 static struct st_git *root_git(struct cleaning *c)
@@ -45,13 +57,30 @@ static struct st_git *root_git(struct cleaning *c)
 
 /* --- worktrees -------------------------------------------------------------------------------- */
 
+static void clean_unused_tree(struct cleaning *c, struct own_tree *t, const char *what)
+{
+    struct leftover_walk *w = &c->w;
+    const char *work = is_given_up(c, t->task, t->path.text) ? NULL : task_tree_why_needed(t);
+    if (work != NULL)
+        leftover_tell(w, t->path.text, what, LEFTOVER_HOLDS_WORK, work);
+    else if (w->removes && !task_tree_discard(t))
+        leftover_tell(w, t->path.text, what, LEFTOVER_STAYS,
+                      host_format(w->h, "%s", t->caller.error));
+    else
+        leftover_tell_spare(w, t->path.text, what, true);
+}
+
 static void clean_tree(struct cleaning *c, const char *task)
 {
     struct leftover_walk *w = &c->w;
+    ST_AUTO(tree_rules_release) struct tree_rules rules = {0};
     ST_AUTO(task_tree_release)
-    struct own_tree t = {.h = w->h, .s = w->h->s, .trees = &w->trees, .task = task};
+    struct own_tree t = {
+        .h = w->h, .s = w->h->s, .trees = &w->trees, .task = task, .target = "", .rules = &rules};
     if (!st_is_directory(task_tree_file(&t, "").text) || standing_of(c, task) == GOES_ON)
         return;
+    if (tree_rules_read(t.s, task, NULL, &rules) == STRATA_OK)
+        t.target = rules.rule.target;
 
     /* The task may be reopened at any moment, so its state counts only under the lock. */
     bool is_locked = task_tree_lock(&t, false);
@@ -66,11 +95,8 @@ static void clean_tree(struct cleaning *c, const char *task)
     else if (task_tree_is_watched(&t))
         leftover_tell(w, t.path.text, what, LEFTOVER_IN_USE,
                       "its job was killed; the next run inspects it");
-    else if (w->removes && !task_tree_discard(&t))
-        leftover_tell(w, t.path.text, what, LEFTOVER_STAYS,
-                      host_format(w->h, "%s", t.caller.error));
     else
-        leftover_tell_spare(w, t.path.text, what, true);
+        clean_unused_tree(c, &t, what);
 }
 
 /* --- whose commit it is ----------------------------------------------------------------------- */
@@ -176,6 +202,14 @@ static void clean_reference(struct cleaning *c, const char *remote, struct st_st
         return;
     }
 
+    /* The commit that has landed replaces those that the task submitted. */
+    bool is_replaced = is_pin && is_in_stage(c, task, STRATA_STAGE_DONE);
+    if (!is_replaced && !is_given_up(c, task, name) &&
+        !leftover_is_on_a_target(w, c->targets, ref, commit)) {
+        leftover_tell(w, name, what, LEFTOVER_HOLDS_WORK, TREE_HAS_COMMITS);
+        return;
+    }
+
     struct st_git_call here = {.args = ST_GIT_ARGS("update-ref", "-d", ref, commit)};
     struct st_git_call there = {.args = ST_GIT_ARGS(ST_GIT_PUSH, "--delete", "--", remote, ref),
                                 .network = true};
@@ -206,10 +240,9 @@ static void clean_references(struct cleaning *c, const char *remote)
 /* A hand-in pushes its pin to the remote of the target branch. */
 static void clean_remotes(struct cleaning *c)
 {
-    json_auto_t *targets = leftover_targets(&c->w);
     json_auto_t *seen = json_object();
-    for (void *at = json_object_iter(targets); at != NULL;
-         at = json_object_iter_next(targets, at)) {
+    for (void *at = json_object_iter(c->targets); at != NULL;
+         at = json_object_iter_next(c->targets, at)) {
         struct st_git_target target;
         if (st_git_target_find(root_git(c), json_object_iter_key(at), &target) != ST_OK ||
             target.remote[0] == '\0' || json_object_get(seen, target.remote) != NULL)
@@ -220,12 +253,12 @@ static void clean_remotes(struct cleaning *c)
     }
 }
 
-int leftovers_of_tasks(struct host *h, bool removes, bool takes_failed, leftover_visit *visit,
+int leftovers_of_tasks(struct host *h, struct cleaning_request request, leftover_visit *visit,
                        void *arg)
 {
     json_auto_t *owners = json_object();
-    struct cleaning c = {.w = {.h = h, .removes = removes, .visit = visit, .arg = arg},
-                         .takes_failed = takes_failed,
+    struct cleaning c = {.w = {.h = h, .removes = request.removes, .visit = visit, .arg = arg},
+                         .request = request,
                          .owners = owners};
     if (!task_trees_find(h, &c.w.trees) || !st_exists(st_path_in(c.w.trees.root, ".git").text))
         return STRATA_OK;
@@ -239,9 +272,11 @@ int leftovers_of_tasks(struct host *h, bool removes, bool takes_failed, leftover
     json_auto_t *names = tree_names_in(c.w.trees.dir.text);
     for (size_t i = 0; i < json_array_size(names); i++)
         clean_tree(&c, json_string_value(json_array_get(names, i)));
-    if (removes)
+    if (request.removes)
         spare_trees_remove_landed(h);
 
+    json_auto_t *targets = leftover_targets(&c.w);
+    c.targets = targets;
     clean_references(&c, NULL);
     clean_remotes(&c);
     tree_caller_release(&c.caller);

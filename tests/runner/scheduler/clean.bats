@@ -4,6 +4,7 @@
 
 load ../../support/helpers
 load ../../support/run
+load run_terminal
 
 setup() {
     in_landing_repository
@@ -40,11 +41,11 @@ pin_counts_are() { # pin_counts_are HERE REMOTE
 
     git -C "$HOME"/.local/state/strata/trees/*/2 switch -q --detach
     git switch -q strata/task-2
-    try 6 clean
+    answering y 6 clean
     has "$output" "is checked out in"
     git switch -q main
 
-    try 0 clean
+    answering y 0 clean
     same "$(task_trees)" 3,4
     pin_counts_are 1 1
 
@@ -60,6 +61,31 @@ pin_counts_are() { # pin_counts_are HERE REMOTE
     try 0 audit --landing
     person 0 undo 1 --drop --land
     same "$(git ls-tree origin/main work1)" ""
+}
+
+@test "clean keeps work that has not landed, until a person agrees" {
+    echo vendor/ >>.git/info/exclude
+    add_tasks 5
+    agent 'case $T in
+        1) touch draft ;;
+        2) git commit -q --allow-empty -m Draft ;;
+        3) git init -q nested; touch nested/draft ;;
+        4) git init -q vendor/lib; git -C vendor/lib -c user.name=a -c user.email=a@a commit -q --allow-empty -m Draft ;;
+        esac
+        exit 1'
+    night 1 --attempts 1
+    for task in 1 2 3 4 5; do strata cancel $task; done
+    git branch strata/left-2-abc strata/task-2
+    git branch strata/left-5-abc main
+
+    try 0 clean --failed
+    has "$output" "Kept, with work that has not landed"
+    answering n 0 clean
+    same "$(task_trees)" 1,2,3,4
+    same "$(git branch --list --format='%(refname:short)' 'strata/left-*')" strata/left-2-abc
+
+    answering y 0 clean
+    same "$(task_trees)$(git branch --list 'strata/*')" ""
 }
 
 @test "land removes the worktree and the branch of what it has landed" {

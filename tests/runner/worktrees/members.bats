@@ -6,6 +6,7 @@ load ../../support/helpers
 load ../../support/run
 load ../../support/confined
 load ../../support/several
+load ../scheduler/run_terminal
 
 setup() {
     in_folder_of_repositories
@@ -178,6 +179,8 @@ has_conflicts() { # has_conflicts SECOND_ATTEMPT
     night 1
     has "$(strata diff 1)" "+++ b/lib/version"
     strata cancel 1
-    person 0 clean
+    try 0 clean
+    [ -e "$(kept_worktree 1)" ]
+    answering y 0 clean
     [ ! -e "$(kept_worktree 1)" ]
 }
