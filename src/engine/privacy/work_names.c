@@ -17,6 +17,12 @@
 #define PROJECT_FILES                                                                              \
     "*compose*.y*ml Taskfile.y*ml Tiltfile package*.json *.lock *-lock.yaml pyproject.toml "       \
     "Cargo.toml tox.ini"
+/* Narrower than those, because data such as packages.json must not stop a run. */
+#define MANIFESTS                                                                                  \
+    "compose.y*ml compose.*.y*ml docker-compose*.y*ml Taskfile.y*ml package.json "                 \
+    "package-lock.json "                                                                           \
+    "pnpm-*.yaml tsconfig*.json deno.json composer.json pubspec.yaml CMakePresets.json "           \
+    "requirements.txt requirements-*.txt"
 /* Shorter values are mostly switches and numbers. */
 #define SECRET_SIZE_MIN   6
 #define BARE_KEY_SIZE_MIN 32
@@ -57,6 +63,14 @@ bool st_path_is_build_file(const char *path)
     return st_name_is_one_of(st_name_of_path(path),
                              "*Makefile *.mk CMakeLists.txt meson.build Dockerfile* Containerfile "
                              "Justfile Rakefile Gemfile Procfile Jenkinsfile");
+}
+
+bool st_path_steers_build(const char *path)
+{
+    struct st_str name = st_name_of_path(path);
+    if (st_name_kind_of(name) == ST_NAME_NOTE)
+        return false;
+    return st_path_is_build_file(path) || st_name_is_one_of(name, MANIFESTS);
 }
 
 bool st_path_is_temporary(const char *path)

@@ -15,6 +15,8 @@ bool st_path_is_of_tool(const char *path);
 bool st_path_is_output(const char *path);
 bool st_path_is_source(const char *path);
 bool st_path_is_build_file(const char *path);
+/* Whether it is a build file or a manifest, even if it has the extension of data. */
+bool st_path_steers_build(const char *path);
 bool st_path_is_temporary(const char *path);
 bool st_path_is_test(const char *path);
 /* Stricter than for a shared file, since projects have pages and data named after passwords and tokens. */

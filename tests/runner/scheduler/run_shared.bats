@@ -43,6 +43,22 @@ nothing_is_pending() {
     same "$(strata -C "$TOP/b" pending)" "nothing is pending"
 }
 
+@test "a build file is code, whatever its extension" {
+    on_two_machines main
+    put compose.yaml 'services: {}'
+    put packages.json '[]'
+    syncs "$TOP/a"
+    agent 'echo "x: broken" >compose.yaml'
+    try 2 run -- "$TOP/agent"
+    has "$stderr" "lacks shared code, which agents would not see: compose.yaml"
+    same "$(text_on_b compose.yaml)" 'services: {}'
+
+    git commit -qm compose compose.yaml
+    agent 'echo "x: checked" >compose.yaml'
+    try 0 run -- "$TOP/agent"
+    same "$(text_on_b compose.yaml)" 'x: checked'
+}
+
 @test "no rule is proposed until the shared code is committed and pushed" {
     in_shared_folder
     agent true

@@ -8,6 +8,7 @@
 #include "api/files/versions/stored_text.h"
 #include "api/internal/run_sharing.h"
 #include "base/os/file_mode.h"
+#include "engine/privacy/work_names.h"
 
 void st_files_note_own_edit(const struct st_tracked *t)
 {
@@ -28,6 +29,9 @@ void st_files_own_edits(strata *s, struct st_buf *lines)
 
 bool st_file_is_code(strata *s, const char *path)
 {
+    if (st_path_steers_build(path))
+        return true;
+
     const struct st_file_entry *e = st_files_entry(s, path);
     struct st_pathname file = st_path_in(s->files->root, "%s", path);
     char start[sizeof "#!"] = "";
@@ -42,7 +46,9 @@ bool st_file_is_code(strata *s, const char *path)
 bool st_tracked_has_to_land(const struct st_tracked *t)
 {
     const char *path = st_tracked_name(t);
-    if (t->s->files == NULL || !st_files_is_tree_of_task(t->s) || st_name_is_prose(path))
+    if (t->s->files == NULL || !st_files_is_tree_of_task(t->s))
         return false;
+    if (st_name_is_prose(path))
+        return st_path_steers_build(path);
     return t->is_executable || st_tracked_is_code(t) || st_file_is_code(t->s, path);
 }
