@@ -24,15 +24,16 @@ struct st_pathname st_git_common_file(strata *s, const char *name);
 /* Whether this is the main worktree of a clone that shares files, and where `share` or --git-records has run. */
 bool st_git_carries_shared_files(strata *s);
 
-/* A setting of Git, with a file that commits may have whatever it holds. It can be repeated. */
+/* A setting of Git, with a file or DIR/ that commits may have whatever it holds. It can be repeated. */
 #define ST_GIT_ALLOWED_SETTING "strata.allowCommit"
 
 /* `path` NULL: it is about a commit's message. `reason` continues "it". Both are borrowed. */
 typedef void st_unpublishable_visit(void *arg, const char *path, const char *reason);
 /* Visits what must stay on this machine, in the commits that no remote is known to have. `revisions` has lines
- * for `git rev-list`. It does not update the files, because Git may have locked its index. */
-int st_unpublishable_each(strata *s, const char *revisions, st_unpublishable_visit *visit,
-                          void *arg);
+ * for `git rev-list`. It does not update the files, because Git may have locked its index.
+ * With `only_exceptions`, it visits only excepted files, and none of an exception whose path a remote has. */
+int st_unpublishable_each(strata *s, const char *revisions, bool only_exceptions,
+                          st_unpublishable_visit *visit, void *arg);
 
 struct st_git_operation {
     const char *command; /* "rebase" or "merge"; NULL: none is unfinished */

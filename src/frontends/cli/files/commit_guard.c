@@ -89,11 +89,12 @@ static int refuse(struct cli *c, json_t *findings, bool is_push)
                 : "take each out of Git with `git rm --cached FILE`";
     return cli_error(
         c, STRATA_DENIED,
-        cli_format(c,
-                   "remove any secret. For the other files, %s, and add them to .gitignore. "
-                   "To allow a file, an operator runs `git config --add " ST_GIT_ALLOWED_SETTING
-                   " FILE`",
-                   undo),
+        cli_format(
+            c,
+            "remove any secret. For the other files, %s, and add them to .gitignore. "
+            "To allow a file or DIR/, an operator runs `git config --add " ST_GIT_ALLOWED_SETTING
+            " FILE`",
+            undo),
         "the %s is refused, because that must stay on this machine", is_push ? "push" : "commit");
 }
 
@@ -112,7 +113,8 @@ int commit_guard_run(struct cli *c, bool is_push)
     json_auto_t *findings = json_object();
     int code = strata_open(c->dir, &options, &s, &error);
     if (code == STRATA_OK) {
-        code = st_unpublishable_each(s, revisions.p, note_finding, findings);
+        bool only_exceptions = !commit_guard_is_on(st_git_common_file(s, COMMIT_GUARD_FILE).text);
+        code = st_unpublishable_each(s, revisions.p, only_exceptions, note_finding, findings);
         error = *strata_last_error(s);
     }
     strata_close(s);

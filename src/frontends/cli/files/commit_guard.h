@@ -4,7 +4,8 @@
  * One hook refuses a commit. It is reference-transaction, because `--no-verify` skips pre-commit. Another refuses a
  * push, for the commits that are older than an exception, or that `git commit` has not made.
  *
- * COMMIT_GUARD_FILE in Git's common directory says "on" or "off". That is decided once.
+ * COMMIT_GUARD_FILE in Git's common directory says "on" or "off". That is decided once. "off" is for a repository
+ * of the user's own: if `share` has run there, the hooks guard only the exceptions.
  */
 #ifndef ST_COMMIT_GUARD_H
 #define ST_COMMIT_GUARD_H

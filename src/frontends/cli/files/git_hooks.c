@@ -54,6 +54,11 @@ static bool has_guard(struct cli *c)
     return commit_guard_is_on(st_git_common_file(c->s, COMMIT_GUARD_FILE).text);
 }
 
+static bool is_shared_folder(struct cli *c)
+{
+    return st_exists(st_path_in(strata_state_dir(c->s), ST_SHARE_FILE).text);
+}
+
 static const char *script_of(struct cli *c, const struct git_hook *hook)
 {
     if (strstr(hook->script, "strata_parent") != NULL)
@@ -61,7 +66,7 @@ static const char *script_of(struct cli *c, const struct git_hook *hook)
     if (strstr(hook->script, "$strata") == NULL)
         return hook->script;
 
-    bool guards = hook->guard != NULL && has_guard(c);
+    bool guards = hook->guard != NULL && (has_guard(c) || is_shared_folder(c));
     return cli_format(c, "strata=%s\n%s%s", git_program(c), guards ? hook->guard : "",
                       hook->script);
 }
@@ -392,8 +397,7 @@ static const char *install(struct hook_setup *setup, const struct git_hook *hook
 static void decide_on_guard(struct cli *c)
 {
     struct st_pathname mark = st_git_common_file(c->s, COMMIT_GUARD_FILE);
-    bool is_shared = st_exists(st_path_in(strata_state_dir(c->s), ST_SHARE_FILE).text);
-    (void)commit_guard_decide(mark.text, commit_guard_is_due(c, mark.text, is_shared));
+    (void)commit_guard_decide(mark.text, commit_guard_is_due(c, mark.text, is_shared_folder(c)));
 }
 
 void git_hooks_install(struct cli *c, enum git_hooks_mode mode)

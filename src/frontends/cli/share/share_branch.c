@@ -171,12 +171,10 @@ void share_branch_warn(struct share *sh)
                  "secrets, or files that stay on this machine",
                  remote);
 
-    bool keeps_files = sh->files != NULL || json_array_size(sh->exceptions) > 0;
-    if (keeps_files && !share_guards_commits(sh))
-        cli_note(
-            sh->c,
-            "this repository is your own, so Git's commits can still publish the files that stay "
-            "local, such as exceptions and credentials; have Git ignore them on each machine");
+    if (sh->files != NULL && !share_guards_commits(sh))
+        cli_note(sh->c, "this repository is your own, so Git's commits can still publish "
+                        "credentials and secrets; "
+                        "have Git ignore such files on each machine");
 }
 
 void share_branch_advise(struct share *sh)

@@ -173,14 +173,43 @@ staged() {
     refuses_env a
 }
 
-@test "in the user's own repository, the preview says that commits can publish, and Git refuses nothing" {
+@test "in the user's own repository, the preview says that commits can publish credentials" {
     git init -q a
     git -C a commit -q --allow-empty -m Begin
     put a/.env LOGIN=plain-login
     create
-    has "$output" "commits can still publish the files that stay local"
+    has "$output" "commits can still publish credentials and secrets"
     git -C a add -A
     git -C a commit -qm Backup
+}
+
+@test "in the user's own repository, Git refuses exceptions, unless the remote has that path" {
+    git init -q a
+    put a/src/old.sh old
+    git -C a add -A
+    git -C a commit -qm Begin
+    git -C a remote add origin "$HUB"
+    git -C a push -qu origin HEAD
+    put a/early.md plain-diary
+    git -C a add -A
+    git -C a commit -qm Early
+    put a/diary.md plain-diary
+    put a/lib/new.sh new
+    put a/src/new.sh new
+    create --except diary.md --except early.md --except src --except lib
+
+    is_refused "early.md is excepted" -C a push
+    git -C a add -A
+    is_refused "diary.md is excepted" -C a commit -m Backup
+    has "$output" "lib/new.sh is excepted"
+    hasnt "$output" src/
+
+    put a/.gitignore diary.md early.md
+    git -C a reset -q '@{upstream}'
+    git -C a config strata.allowCommit lib/
+    backup a
+    same "$(git -C a ls-tree -r --name-only '@{upstream}' lib src | xargs)" "lib/new.sh src/new.sh src/old.sh"
+    is_not_on_hub plain-diary
 }
 
 @test "Strata unstages its own files for an exception or a hold, and stages them again after the hold" {
