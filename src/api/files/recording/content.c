@@ -5,6 +5,7 @@
 #include "api/files/versions/collecting.h"
 #include "api/files/versions/save_write.h"
 #include "api/files/versions/stored_bytes.h"
+#include "api/internal/home_repository.h"
 #include "base/os/file_mode.h"
 #include "base/pure/base64.h"
 
@@ -118,6 +119,19 @@ int st_tracked_update_mode(struct st_tracked *t, enum st_mode_origin origin)
     return code;
 }
 
+/* Git's objects get the text of every tracked file, and anyone who can enter .git can read them. */
+static void close_repository(strata *s, const char *private_file)
+{
+    struct st_pathname git_dir = st_path_in(s->files->root, ".git");
+    if (!st_is_directory(git_dir.text) || st_file_is_owner_only(git_dir.text))
+        return;
+
+    st_repository_restrict(s->files->root);
+    if (st_file_is_owner_only(git_dir.text))
+        st_lib_notice(s, "closed %s to other users, because only you may read %s", git_dir.text,
+                      private_file);
+}
+
 int st_tracked_update_readers(struct st_tracked *t, bool may_open)
 {
     struct st_file_entry *e = t->e;
@@ -126,6 +140,8 @@ int st_tracked_update_readers(struct st_tracked *t, bool may_open)
 
     bool on_disk = st_file_is_owner_only(t->path);
     bool was_closed = on_disk && !e->file.is_owner_only, was_opened = !on_disk && may_open;
+    if (on_disk || t->is_owner_only)
+        close_repository(t->s, e->path);
 
     int code = STRATA_OK;
     if (on_disk != t->is_owner_only && (was_closed || was_opened)) {

@@ -32,6 +32,22 @@ share_notes() {
     same "$(modes {a,b}/.git {a,b}/.git/strata)" '700 700 700 700'
 }
 
+@test "the user's own repository is closed once it gets an owner-only file" {
+    umask 022
+    git init -q a
+    git init -q b
+    put a/plain.md milk
+    share_folder a
+    share_folder b
+    same "$(modes {a,b}/.git)" '755 755'
+
+    (umask 077 && put a/health.md 'the diagnosis')
+    try 0 -C a sync
+    has "$stderr" "to other users, because only you may read health.md"
+    syncs b
+    same "$(modes {a,b}/.git)" '700 700'
+}
+
 @test "chmod closes every copy, but opens only its own, and a rewritten file is closed again" {
     share_notes
     chmod 600 b/plain.md
