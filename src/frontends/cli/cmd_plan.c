@@ -425,11 +425,21 @@ static int show_prompt(struct planning *g)
     return status;
 }
 
-static int split(struct planning *g)
+/* A plan that is up to date costs nothing, so this comes right before the client starts. */
+static int choose_budget(struct planning *g, struct budget_settings *budget)
+{
+    int status = run_budget_choose_for_plan(g->c, budget);
+    g->client.budget.name = budget->name;
+    return status;
+}
+
+static int split(struct planning *g, struct budget_settings *budget)
 {
     struct cli *c = g->c;
     struct plan *p = &g->plan;
-    int status = g->idea != NULL ? write_plan_for_idea(g) : 0;
+    int status = g->idea != NULL ? choose_budget(g, budget) : 0;
+    if (status == 0 && g->idea != NULL)
+        status = write_plan_for_idea(g);
     if (status == 0)
         status = planning_name_plan(g);
     if (status != 0)
@@ -442,6 +452,10 @@ static int split(struct planning *g)
                  p->name);
     if (g->is_up_to_date && !c->json)
         return 0;
+
+    status = g->idea == NULL ? choose_budget(g, budget) : 0;
+    if (status != 0)
+        return status;
 
     cli_note(c, "asking `%s` to split %s (%s)", g->client.budget.command, planning_source(g),
              say_count(p->line_count, "line", "lines").text);
@@ -468,9 +482,8 @@ static int run_planning(struct planning *g)
         return c->status;
 
     budget.client = g->client.client;
-    run_budget_warn_of_unused(c, &budget);
     g->client.budget = work_budget_of(cli_host(c), &budget);
-    status = split(g);
+    status = split(g, &budget);
     if (status == 0 && g->is_up_to_date)
         shared_tasks_push(c); /* the split may have been made offline */
     if (status == 0 && g->is_up_to_date && !c->json)

@@ -237,6 +237,22 @@ nothing was added; pass --yes to add the tasks, or --save FILE to edit them'
     started 2
 }
 
+@test "planning takes the client's budget, and does not start beside another one in USD" {
+    ln -s model "$TOP/bin/claude"
+    answers "$(jq -cn --arg text "$ANSWER" '{type: "result", is_error: false, result: $text, total_cost_usd: 0.4}')"
+    strata budget set llm 1 USD
+    try 2 plan claude PLAN.md --yes
+    has "$stderr" "pass --budget llm, or --budget none"
+
+    try 0 plan claude PLAN.md --yes --budget none
+    try 0 plan claude PLAN.md --yes
+    started 1
+
+    strata budget set run-claude 2 USD
+    try 0 plan claude PLAN.md --yes --split-again
+    has "$(strata budget)" "1.60 of 2 USD left"
+}
+
 @test "a client that fails is not asked again" {
     try 1 plan PLAN.md --yes -- sh -c 'model; echo Please log in >&2; exit 3'
     has "$stderr" "sh has failed (exit code 3): Please log in"

@@ -158,7 +158,7 @@ limits_were() {
     try 4 plan claude PLAN.md --yes --budget llm
     has "$stderr" "its share of the budget"
     try 2 plan claude PLAN.md --yes
-    has "$stderr" "planning ignores the budget llm"
+    has "$stderr" "pass --budget llm, or --budget none"
 }
 
 @test "a run asks before it ignores a budget in USD" {

@@ -97,11 +97,16 @@ strata_budget_change run_budget_proposed(struct cli *c, const struct work_settin
     return (strata_budget_change){0};
 }
 
+static const char *remedy_with(struct cli *c, const char *choices)
+{
+    return cli_format(c, "pass %sor --budget none to spend without a limit", choices);
+}
+
 /* A preview spends nothing, and a trial lists this among its points. */
 static int ask_for_choice(struct cli *c, struct work_settings *settings, const char *choices)
 {
     const char *lack = "the workspace has a budget in USD, but this run would not use it";
-    const char *remedy = cli_format(c, "pass %sor --budget none to spend without a limit", choices);
+    const char *remedy = remedy_with(c, choices);
     if (cli_given(c, &opt_work_try)) {
         settings->budget.lack = lack;
         settings->budget.remedy = remedy;
@@ -157,17 +162,30 @@ int run_budget_choose(struct cli *c, struct work_settings *settings)
     return 0;
 }
 
-void run_budget_warn_of_unused(struct cli *c, const struct budget_settings *settings)
+int run_budget_choose_for_plan(struct cli *c, struct budget_settings *budget)
 {
-    struct budget_search found;
-    if (settings->name != NULL || settings->is_declined ||
-        find_budgets(c, settings->client, &found) != STRATA_OK)
-        return;
+    if (budget->name != NULL)
+        return 0;
 
-    const char *unused = found.has_own ? found.own : found.other;
-    if (unused != NULL)
+    struct budget_search found;
+    int code = find_budgets(c, budget->client, &found);
+    if (code != STRATA_OK)
+        return code == STRATA_UNAVAILABLE ? 0 : cli_fail(c, code);
+
+    if (budget->is_declined && found.has_one_named_none)
+        budget->name = "none";
+    if (budget->is_declined)
+        return 0;
+    if (found.choices != NULL)
+        return cli_error(c, STRATA_USAGE, remedy_with(c, found.choices),
+                         "the workspace has a budget in USD, but planning would not use it");
+
+    if (found.has_own)
+        budget->name = found.own;
+    else if (found.other != NULL)
         cli_warn(c,
                  "planning ignores the budget %s, and has no spending limit; to use it, pass: "
                  "--budget %s",
-                 unused, unused);
+                 found.other, found.other);
+    return 0;
 }

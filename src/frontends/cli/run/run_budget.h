@@ -14,7 +14,7 @@ strata_budget_change run_budget_proposed(struct cli *c, const struct work_settin
 /* Takes the client's budget. Without one, it refuses if the user may have meant another, and warns of the
  * rest. Returns 0 or an exit code. */
 int run_budget_choose(struct cli *c, struct work_settings *settings);
-/* For `plan`, which uses only the budget that it is given. */
-void run_budget_warn_of_unused(struct cli *c, const struct budget_settings *settings);
+/* The same for `plan`. */
+int run_budget_choose_for_plan(struct cli *c, struct budget_settings *budget);
 
 #endif

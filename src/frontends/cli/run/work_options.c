@@ -183,7 +183,8 @@ struct budget_settings work_budget_settings_of(struct cli *c, const struct cli_o
 
     bool has_up_to = cli_given(c, up_to);
     bool has_rate = cli_given(c, &opt_work_rate);
-    b.is_declined = cli_is(c, "run") && b.name != NULL && strcmp(b.name, "none") == 0;
+    bool may_decline = cli_is(c, "run") || cli_is(c, "plan");
+    b.is_declined = may_decline && b.name != NULL && strcmp(b.name, "none") == 0;
     if (b.is_declined)
         b.name = NULL;
 
