@@ -280,6 +280,11 @@ static int ask_consent(struct share *sh)
             "run it at a terminal. On further machines, a script can use --yes",
             "creating the ledger on %s needs an operator%s", sh->remote.address, why_not);
 
+    if (cli_given(c, &opt_yes) && sh->sends_code)
+        return cli_error(c, STRATA_DENIED,
+                         "nothing was changed; to share its code all the same, run this at a "
+                         "terminal without --yes",
+                         "a code repository needs an answer of its own, which --yes does not give");
     if (cli_given(c, &opt_yes))
         return 0;
 

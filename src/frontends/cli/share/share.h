@@ -53,7 +53,8 @@ struct share {
     json_t *files;      /* see share_preview_make(); NULL: this run shares no further file */
     struct sync_unit_report unit;  /* empty unless this run has added one */
     struct sync_progress progress; /* of looking, and then of the steps */
-    bool has_lost_race;            /* another machine has created the workspace meanwhile */
+    bool sends_code;    /* this run would begin to share the sources of a code repository */
+    bool has_lost_race; /* another machine has created the workspace meanwhile */
 
     bool has_clients; /* --clients is given, or an earlier run had it */
     bool is_nested;   /* the folder is still a part of another repository or workspace */
@@ -188,6 +189,7 @@ const char *share_names_of(struct cli *c, const json_t *files);
 /* --- share_warnings.c ------------------------------------------------------------------------- */
 
 void share_warn_of_owner(struct share *sh);
+/* Sets `sends_code`. */
 void share_warn_of_code(struct share *sh);
 /* Needs `temp`. */
 void share_warn_of_service(struct share *sh);

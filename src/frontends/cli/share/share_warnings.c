@@ -20,6 +20,12 @@ void share_warn_of_owner(struct share *sh)
                         "that arrive; run `strata share` as its owner");
 }
 
+static bool is_source(struct st_str path)
+{
+    return st_name_has_extension(path.p, SOURCE_EXTENSIONS) &&
+           st_text_find(path, "skills/") == NULL;
+}
+
 /* An agent's folder has programs too. So they count only outside its skills, and need a build file or a majority. */
 static bool is_code(struct st_str paths)
 {
@@ -32,11 +38,22 @@ static bool is_code(struct st_str paths)
     for (; paths.n > 0; count++) {
         struct st_str path = st_take_until(&paths, '\0');
         has_build_file |= st_text_is_one_of(path, build_files);
-        if (st_name_has_extension(path.p, SOURCE_EXTENSIONS) &&
-            st_text_find(path, "skills/") == NULL)
-            source_count++;
+        source_count += is_source(path);
     }
     return has_build_file ? source_count > 0 : 2 * source_count > count;
+}
+
+/* If most of the sources are excepted or shared already, an operator has decided on them. */
+static bool most_sources_leave(const struct share *sh, struct st_str paths)
+{
+    size_t count = 0, leaving_count = 0;
+    while (paths.n > 0)
+        count += is_source(st_take_until(&paths, '\0'));
+
+    const json_t *leaves = json_object_get(sh->files, "leaves");
+    for (size_t i = 0; i < json_array_size(leaves); i++)
+        leaving_count += is_source(st_str_of(out_json_get(json_array_get(leaves, i), "file")));
+    return 2 * leaving_count > count;
 }
 
 /* Behind a link, and for a repository around the worktree, Strata cannot tell Git's changes from edits. */
@@ -75,7 +92,9 @@ void share_warn_of_code(struct share *sh)
     ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
     bool is_listed =
         share_has_repository(sh) && st_git_read(cli_git(sh->c), &paths, "ls-files", "-z");
-    if (is_listed && is_code(st_buf_str(&paths)))
+    sh->sends_code =
+        is_listed && is_code(st_buf_str(&paths)) && most_sources_leave(sh, st_buf_str(&paths));
+    if (sh->sends_code)
         cli_warn(sh->c,
                  "this looks like a code repository, and each saved edit would reach all machines "
                  "without a commit. "

@@ -236,6 +236,23 @@ hasnt MEMORY.md package.json skills/a/run.js skills/b/run.py
 END
 }
 
+@test "--yes does not begin to share the code of a code repository" {
+    git init -q a
+    for path in Makefile src/main.c src/util.c notes.md; do put a/$path text; done
+    git -C a add -A
+    git -C a commit -qm Begin
+    person 4 -C a share "$HUB" --yes
+    has "$output" "without --yes"
+    same "$(git -C hub for-each-ref)" ""
+    try 0 -C a share "$HUB" --dry-run --except src
+    hasnt "$stderr" "code repository"
+
+    script -qec "$(printf '%q ' "$STRATA" -C a share "$HUB" --name a)" /dev/null <<<y
+    git -C a push -q origin HEAD:main
+    git clone -q "$HUB" b
+    join
+}
+
 @test "it warns in another user's folder, and leaves no repository that Git refuses" {
     chown 12345 a || skip "needs root"
     unset SUDO_UID
