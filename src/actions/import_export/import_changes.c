@@ -222,11 +222,14 @@ static void add_relations(struct st_buf *out, const struct st_import_report *t)
     if (t->inherits_from != NULL)
         st_buf_printf(clause(out), "takes over from #%s%s", t->inherits_from,
                       t->inherits_hold ? ", and so is on hold" : "");
-    if (t->may_repeat != NULL && t->repeated_stage == STRATA_STAGE_HELD)
+    bool was_held = t->repeated_stage == STRATA_STAGE_HELD;
+    if (t->may_repeat != NULL && (was_held || t->stage == STRATA_STAGE_HELD))
         st_buf_printf(clause(out),
-                      "put on hold, since it may be the work of #%s, which was on hold (`strata "
+                      "put on hold, since it may be the work of #%s, which %s %s (`strata "
                       "update %s --state open` lifts that)",
-                      t->may_repeat, t->id[0] != '\0' ? t->id : "N");
+                      t->may_repeat, was_held ? "was" : "is",
+                      was_held ? "on hold" : import_stage_words(t->repeated_stage),
+                      t->id[0] != '\0' ? t->id : "N");
     else if (t->may_repeat != NULL)
         st_buf_printf(clause(out), "resembles #%s, which is %s; cancel it if it repeats that work",
                       t->may_repeat, import_stage_words(t->repeated_stage));

@@ -207,6 +207,9 @@ typedef void st_import_visitor(struct task_import *m, struct merged_task *old,
                                struct merged_task *new);
 bool st_import_find_heirs(struct task_import *m, st_import_visitor *visit);
 bool st_import_find_doubles(struct task_import *m, st_import_visitor *visit);
+/* Whether the file has the new task under the same parent or heading as the old one. */
+bool st_import_have_same_home(struct task_import *m, const struct merged_task *old,
+                              const struct merged_task *new);
 /* Of task_import_heirs.c: adds the operations that give a task the comments and rules of its bequests. */
 int st_import_add_inherited(struct task_import *m, const struct merged_task *heir);
 

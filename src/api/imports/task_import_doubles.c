@@ -4,7 +4,8 @@
  * No matching is sure, so these rules come after it:
  *
  * - A task that may be work on hold in other words is put on hold too.
- * - A task that may repeat running or done work is named.
+ * - A task that may repeat running or done work is put on hold if it stands in that work's section. Elsewhere it is
+ *   only named, because the next section of a plan often has the same steps.
  * - If a task has left the file and another has taken over, only the other one may start.
  */
 #include "api/imports/task_import.h"
@@ -27,14 +28,15 @@ static void note_double(struct task_import *m, struct merged_task *old, struct m
     if (!may_start(new))
         return;
 
-    if (st_import_is_frozen(old)) {
+    bool has_begun = st_import_is_frozen(old);
+    if (has_begun && !st_import_have_same_home(m, old, new)) {
         new->may_repeat = new->may_repeat != NULL ? new->may_repeat : old;
         return;
     }
 
     char reason[ST_NUMBERED_SIZE + 64];
-    (void)snprintf(reason, sizeof reason, "it may be the work of task %s, which was on hold",
-                   old->entity + 1);
+    (void)snprintf(reason, sizeof reason, "it may be the work of task %s, which %s",
+                   old->entity + 1, has_begun ? "is running or done" : "was on hold");
     put_on_hold(m, new, reason);
     new->may_repeat = old;
 }

@@ -242,6 +242,12 @@ static void visit_pair(void *arg, size_t old_index, size_t new_index)
     v->visit(v->m, v->old[old_index], v->m->tasks[new_index].task);
 }
 
+bool st_import_have_same_home(struct task_import *m, const struct merged_task *old,
+                              const struct merged_task *new)
+{
+    return st_str_equal(home_of_task(m, old), home_of_item(m, new->source));
+}
+
 bool st_import_find_heirs(struct task_import *m, st_import_visitor *visit)
 {
     struct plan_versions v;

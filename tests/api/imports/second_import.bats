@@ -177,13 +177,14 @@ steps() { # steps TITLE...: as Spec Kit numbers them
     done
 }
 
-@test "if a task takes over from another, only one is ready; and one like a done task is named" {
+@test "if a task takes over from another, only one is ready; and one like a done task is put on hold" {
     printf -- '- [ ] %s\n' "Send mail to all users" "Add the tax rules" Lint Ship Docs >PLAN.md
     strata import PLAN.md
     strata "done" 2
     sed -i 's/mail/news/; s/tax/VAT/' PLAN.md
     try 0 import PLAN.md
-    has "$stderr" 'warning: #7 "Add the VAT rules": resembles #2, which is done'
+    has "$stderr" 'warning: #7 "Add the VAT rules": put on hold, since it may be the work of #2, which is done'
+    has "$(titles)" "Add the VAT rules held"
     has "$(titles)" "Send mail to all users held;"
     has "$(titles)" "Send news to all users ready;"
 }
