@@ -5,10 +5,12 @@
  * cost more than most commands.
  */
 #include "api/handle/handle.h"
+#include "api/internal/home_repository.h"
 #include "api/internal/ledger_home.h"
 
 #include "base/git/git.h"
 #include "base/git/git_layout.h"
+#include "base/os/file_mode.h"
 #include "base/os/process_sandbox.h"
 
 #include <errno.h>
@@ -235,4 +237,11 @@ struct st_group st_find_group(const char *state)
             around.bits = shared_bits(value);
     }
     return around.bits != 0 ? around : st_group_of(state);
+}
+
+void st_repository_restrict(const char *root)
+{
+    struct st_pathname git_dir = st_path_in(root, ".git");
+    if (st_find_group(st_path_in(git_dir.text, "strata").text).bits == 0)
+        st_file_make_owner_only(git_dir.text);
 }

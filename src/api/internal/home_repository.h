@@ -26,7 +26,7 @@ void st_home_repository_upgrade(strata *s);
 /* For any repository that has commits: whether `share` has begun its branch, here or on the machine it comes from. */
 bool st_history_is_of_share(struct st_git *git);
 
-/* Git's objects have the records too. So this closes a repository of `share` to other users, unless a group shares it. */
+/* Git's objects have the records too. So this closes a repository to other users, unless a group shares it. */
 void st_repository_restrict(const char *root);
 /* Does that if `share` has begun the repository. */
 void st_repository_restrict_if_ours(const char *root);

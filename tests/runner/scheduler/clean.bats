@@ -73,7 +73,9 @@ pin_counts_are() { # pin_counts_are HERE REMOTE
         4) git init -q vendor/lib; git -C vendor/lib -c user.name=a -c user.email=a@a commit -q --allow-empty -m Draft ;;
         esac
         exit 1'
-    night 1 --attempts 1
+    for task in 1 2 3 4 5; do
+        night 1 --attempts 1 --task $task
+    done
     for task in 1 2 3 4 5; do strata cancel $task; done
     git branch strata/left-2-abc strata/task-2
     git branch strata/left-5-abc main

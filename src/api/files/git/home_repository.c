@@ -11,7 +11,6 @@
 
 #include "api/files/list/followed_links.h"
 #include "base/git/git_layout.h"
-#include "base/os/file_mode.h"
 
 #define ATTRIBUTES "strata-attributes"
 
@@ -121,13 +120,6 @@ void st_home_repository_upgrade(strata *s)
     const char *root = s->files->root;
     if (st_files_have_links(s) && st_home_repository_settle(root))
         st_lib_notice(s, ST_HOME_GUARD_NOTICE, root);
-}
-
-void st_repository_restrict(const char *root)
-{
-    struct st_pathname git_dir = st_path_in(root, ".git");
-    if (st_find_group(st_path_in(git_dir.text, "strata").text).bits == 0)
-        st_file_make_owner_only(git_dir.text);
 }
 
 void st_repository_restrict_if_ours(const char *root)
