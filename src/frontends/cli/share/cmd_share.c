@@ -182,6 +182,8 @@ static int look(struct share *sh)
     share_branch_look(sh);
     share_projects_plan(sh);
     status = share_preview_make(sh, !share_is_connected(sh));
+    if (status == 0)
+        status = share_check_syncthing_rules(sh);
     if (share_is_connected(sh) && !cli_given(c, &opt_dry_run))
         sh->files = NULL;
 

@@ -144,6 +144,8 @@ const char *share_name_at(const struct share *sh, const char *given);
 int share_exceptions_find(struct share *sh);
 /* Whether an exception of this run or of an earlier one covers this path below the top. */
 bool share_exceptions_cover(const struct share *sh, const char *path);
+/* Before the folder is tracked: fails unless an ignore rule or exception replaces each rule of .stignore. Needs `files`. */
+int share_check_syncthing_rules(struct share *sh);
 /* Does nothing while there is neither a workspace nor a repository. */
 int share_exceptions_store(struct share *sh);
 

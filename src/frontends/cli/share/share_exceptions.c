@@ -69,47 +69,6 @@ static void warn_of_other_home(struct share *sh, const char *link)
     }
 }
 
-/* Returns whether a line of Syncthing's .stignore keeps files local that Strata would share. */
-static bool lacks_rule(struct share *sh, struct st_str line)
-{
-    (void)st_take_text(&line, "(?d)"); /* it only allows deletions */
-    bool is_comment = st_text_starts(line, "//") ||
-                      (st_text_starts(line, "#") && !st_text_starts(line, "#include"));
-    if (line.n == 0 || is_comment || st_text_starts(line, "!"))
-        return false;
-
-    const char *rule = cli_format(sh->c, "%.*s", (int)line.n, line.p);
-    bool git_understands = rule[0] != '#' && strpbrk(rule, "({") == NULL;
-    if (git_understands && st_file_has_line(st_path_in(sh->root, ".gitignore").text, rule))
-        return false;
-
-    const char *path = rule + (rule[0] == '/');
-    return !share_exceptions_cover(sh, path) &&
-           !share_exceptions_cover(sh, cli_format(sh->c, "%s/", path));
-}
-
-/* Syncthing's patterns differ from Git's, so the user carries them over. They also cover files that come later. */
-static int check_syncthing_rules(struct share *sh)
-{
-    const char *missing = NULL;
-    const char *text = user_file_read(sh->c, st_path_in(sh->root, ".stignore").text);
-    struct st_str rest = st_str_of(text);
-    for (struct st_str line; st_line_next(&rest, &line);) {
-        line = st_line_trim(line);
-        if (lacks_rule(sh, line))
-            missing =
-                cli_format(sh->c, "%s %.*s", missing != NULL ? missing : "", (int)line.n, line.p);
-    }
-    if (missing == NULL)
-        return 0;
-
-    return cli_error(sh->c, STRATA_DENIED,
-                     "nothing was changed; add each rule to .gitignore, and run this again. If you "
-                     "rewrite a rule for Git, or no longer need it, delete it from .stignore",
-                     "Strata would share what these rules of Syncthing's .stignore keep local:%s",
-                     missing);
-}
-
 int share_exceptions_find(struct share *sh)
 {
     struct cli *c = sh->c;
@@ -141,7 +100,7 @@ int share_exceptions_find(struct share *sh)
     if (gains_links && is_tracked && !st_workspace_has_lost_links(sh->s) &&
         st_path_is_excepted(sh->s, SHARE_PROJECTS))
         (void)cli_append(sh->exceptions, json_string(ST_LINKED_MEMORY));
-    return status == 0 && !is_tracked ? check_syncthing_rules(sh) : status;
+    return status;
 }
 
 bool share_exceptions_cover(const struct share *sh, const char *path)
@@ -159,6 +118,61 @@ bool share_exceptions_cover(const struct share *sh, const char *path)
     if (lacks_link)
         return true;
     return sh->s != NULL && st_path_is_excepted(sh->s, path);
+}
+
+/* --- Syncthing -------------------------------------------------------------------------------- */
+
+static bool has_ignore_rule(const struct share *sh, const char *rule)
+{
+    const json_t *adopted = json_object_get(sh->files, "adopted_ignores");
+    for (size_t i = 0; i < json_array_size(adopted); i++)
+        if (strcmp(out_json_get(json_array_get(adopted, i), "file"), rule) == 0)
+            return true;
+    return st_file_has_line(st_path_in(sh->root, ".gitignore").text, rule);
+}
+
+/* Returns whether a line of Syncthing's .stignore keeps files local that Strata would share. */
+static bool lacks_rule(struct share *sh, struct st_str line)
+{
+    (void)st_take_text(&line, "(?d)"); /* it only allows deletions */
+    bool is_comment = st_text_starts(line, "//") ||
+                      (st_text_starts(line, "#") && !st_text_starts(line, "#include"));
+    if (line.n == 0 || is_comment || st_text_starts(line, "!"))
+        return false;
+
+    const char *rule = cli_format(sh->c, "%.*s", (int)line.n, line.p);
+    bool git_understands = rule[0] != '#' && strpbrk(rule, "({") == NULL;
+    if (git_understands && has_ignore_rule(sh, rule))
+        return false;
+
+    const char *path = rule + (rule[0] == '/');
+    return !share_exceptions_cover(sh, path) &&
+           !share_exceptions_cover(sh, cli_format(sh->c, "%s/", path));
+}
+
+/* Syncthing's patterns differ from Git's, so the user carries them over. They also cover files that come later. */
+int share_check_syncthing_rules(struct share *sh)
+{
+    if (sh->s != NULL && st_path_is_in_whole_directory(sh->s, "./"))
+        return 0;
+
+    const char *missing = NULL;
+    const char *text = user_file_read(sh->c, st_path_in(sh->root, ".stignore").text);
+    struct st_str rest = st_str_of(text);
+    for (struct st_str line; st_line_next(&rest, &line);) {
+        line = st_line_trim(line);
+        if (lacks_rule(sh, line))
+            missing =
+                cli_format(sh->c, "%s %.*s", missing != NULL ? missing : "", (int)line.n, line.p);
+    }
+    if (missing == NULL)
+        return 0;
+
+    return cli_error(sh->c, STRATA_DENIED,
+                     "nothing was changed; add each rule to .gitignore, and run this again. If you "
+                     "rewrite a rule for Git, or no longer need it, delete it from .stignore",
+                     "Strata would share what these rules of Syncthing's .stignore keep local:%s",
+                     missing);
 }
 
 /* --- storing ---------------------------------------------------------------------------------- */

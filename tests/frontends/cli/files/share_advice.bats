@@ -216,6 +216,8 @@ shares_with_hash() { # shares_with_hash HASH: of the remote, which is empty for 
     sed -i '/diary\|include/d' a/.stignore
     create --except drafts/
     is_not_on_hub plain-diary
+    put b/.stignore private '*.tmp'
+    join
     echo later >>a/.stignore
     is_complete a
 }
