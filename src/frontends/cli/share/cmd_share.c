@@ -182,6 +182,8 @@ static int look(struct share *sh)
     share_branch_look(sh);
     share_projects_plan(sh);
     status = share_preview_make(sh, !share_is_connected(sh));
+    if (status == 0)
+        status = share_check_syncthing_rules(sh);
     if (share_is_connected(sh) && !cli_given(c, &opt_dry_run))
         sh->files = NULL;
 
@@ -280,6 +282,11 @@ static int ask_consent(struct share *sh)
             "run it at a terminal. On further machines, a script can use --yes",
             "creating the ledger on %s needs an operator%s", sh->remote.address, why_not);
 
+    if (cli_given(c, &opt_yes) && sh->sends_code)
+        return cli_error(c, STRATA_DENIED,
+                         "nothing was changed; to share its code all the same, run this at a "
+                         "terminal without --yes",
+                         "a code repository needs an answer of its own, which --yes does not give");
     if (cli_given(c, &opt_yes))
         return 0;
 

@@ -53,7 +53,8 @@ struct share {
     json_t *files;      /* see share_preview_make(); NULL: this run shares no further file */
     struct sync_unit_report unit;  /* empty unless this run has added one */
     struct sync_progress progress; /* of looking, and then of the steps */
-    bool has_lost_race;            /* another machine has created the workspace meanwhile */
+    bool sends_code;    /* this run would begin to share the sources of a code repository */
+    bool has_lost_race; /* another machine has created the workspace meanwhile */
 
     bool has_clients; /* --clients is given, or an earlier run had it */
     bool is_nested;   /* the folder is still a part of another repository or workspace */
@@ -143,6 +144,8 @@ const char *share_name_at(const struct share *sh, const char *given);
 int share_exceptions_find(struct share *sh);
 /* Whether an exception of this run or of an earlier one covers this path below the top. */
 bool share_exceptions_cover(const struct share *sh, const char *path);
+/* Before the folder is tracked: fails unless an ignore rule or exception replaces each rule of .stignore. Needs `files`. */
+int share_check_syncthing_rules(struct share *sh);
 /* Does nothing while there is neither a workspace nor a repository. */
 int share_exceptions_store(struct share *sh);
 
@@ -188,6 +191,7 @@ const char *share_names_of(struct cli *c, const json_t *files);
 /* --- share_warnings.c ------------------------------------------------------------------------- */
 
 void share_warn_of_owner(struct share *sh);
+/* Sets `sends_code`. */
 void share_warn_of_code(struct share *sh);
 /* Needs `temp`. */
 void share_warn_of_service(struct share *sh);

@@ -201,6 +201,27 @@ shares_with_hash() { # shares_with_hash HASH: of the remote, which is empty for 
     done
 }
 
+@test "it refuses until the rules of Syncthing are carried over" {
+    put a/.stignore '// mine' '!keep.md' private '(?d)*.tmp' /drafts '(?i)diary*' '#include more'
+    put a/private/d.md plain-diary
+    put a/MEMORY.md '- A note.'
+    person 4 -C a share "$HUB" --yes
+    has "$output" "keep local: private (?d)*.tmp /drafts (?i)diary* #include more"
+    [ ! -e a/.git ]
+
+    put a/.gitignore private '*.tmp' '(?i)diary*' '#include more'
+    person 4 -C a share "$HUB" --yes --except drafts/
+    has "$output" "keep local: (?i)diary* #include more"
+
+    sed -i '/diary\|include/d' a/.stignore
+    create --except drafts/
+    is_not_on_hub plain-diary
+    put b/.stignore private '*.tmp'
+    join
+    echo later >>a/.stignore
+    is_complete a
+}
+
 @test "it warns in a code repository, but not of an agent's scripts" {
     while read -r verdict paths; do
         rm -rf a
@@ -215,6 +236,23 @@ has README.md app.py util.py
 hasnt MEMORY.md day.md backup.py
 hasnt MEMORY.md package.json skills/a/run.js skills/b/run.py
 END
+}
+
+@test "--yes does not begin to share the code of a code repository" {
+    git init -q a
+    for path in Makefile src/main.c src/util.c notes.md; do put a/$path text; done
+    git -C a add -A
+    git -C a commit -qm Begin
+    person 4 -C a share "$HUB" --yes
+    has "$output" "without --yes"
+    same "$(git -C hub for-each-ref)" ""
+    try 0 -C a share "$HUB" --dry-run --except src
+    hasnt "$stderr" "code repository"
+
+    script -qec "$(printf '%q ' "$STRATA" -C a share "$HUB" --name a)" /dev/null <<<y
+    git -C a push -q origin HEAD:main
+    git clone -q "$HUB" b
+    join
 }
 
 @test "it warns in another user's folder, and leaves no repository that Git refuses" {
