@@ -92,9 +92,14 @@ void share_warn_of_code(struct share *sh)
     ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
     bool is_listed =
         share_has_repository(sh) && st_git_read(cli_git(sh->c), &paths, "ls-files", "-z");
-    sh->sends_code =
+    bool has_code =
         is_listed && is_code(st_buf_str(&paths)) && most_sources_leave(sh, st_buf_str(&paths));
-    if (sh->sends_code)
+
+    /* Agents often keep scripts and a manifest beside their memory, and such a folder is meant to be shared. */
+    bool has_memory = st_exists(cli_format(sh->c, "%s/SOUL.md", sh->root)) ||
+                      st_exists(cli_format(sh->c, "%s/MEMORY.md", sh->root));
+    sh->sends_code = has_code && !has_memory;
+    if (has_code)
         cli_warn(sh->c,
                  "this looks like a code repository, and each saved edit would reach all machines "
                  "without a commit. "

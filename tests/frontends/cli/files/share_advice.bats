@@ -255,6 +255,15 @@ END
     join
 }
 
+@test "--yes shares an agent's workspace that has scripts and a manifest" {
+    git init -q a
+    for path in package.json scripts/weather.js SOUL.md; do put a/$path text; done
+    git -C a add -A
+    git -C a commit -qm Begin
+    create
+    has "$output" "looks like a code repository"
+}
+
 @test "it warns in another user's folder, and leaves no repository that Git refuses" {
     chown 12345 a || skip "needs root"
     unset SUDO_UID
