@@ -114,9 +114,9 @@ static const struct privacy_rule rules[] = {
      .but_fact = EVER_SHARED},
 
     /* The parts of a client's folder, which client_homes.c lists. */
-    {OF_CLIENT("sessions"), .part = ST_HOME_PART_SESSIONS},
+    {PRIVATE(ST_SKIP_SESSIONS), DIRECTORIES, .part = ST_HOME_PART_SESSIONS},
     {OF_CLIENT("schedules"), .part = ST_HOME_PART_SCHEDULES},
-    {OF_CLIENT("configuration"), .part = ST_HOME_PART_CONFIGURATION},
+    {PRIVATE(ST_SKIP_SETTINGS), DIRECTORIES, .part = ST_HOME_PART_CONFIGURATION},
     {OF_CLIENT("downloads"), .part = ST_HOME_PART_DOWNLOADS},
     {OF_CLIENT("state"), .part = ST_HOME_PART_LOCKS},
     {OF_CLIENT("state"), .part = ST_HOME_PART_UNLISTED, .signs = ST_IS_CLIENT_HOME,

@@ -31,6 +31,8 @@
 #define ST_SKIP_REPOSITORY    "nested repository"
 #define ST_SKIP_WORKSPACE     "nested workspace"
 #define ST_SKIP_DREAMS        "dreams" ST_OF_THIS_MACHINE
+#define ST_SKIP_SESSIONS      "sessions" ST_OF_THIS_MACHINE
+#define ST_SKIP_SETTINGS      "configuration" ST_OF_THIS_MACHINE
 #define ST_OF_THIS_MACHINE    " of this machine" /* ends each reason in a client's folder */
 #define ST_MEMORY_COPIES      "strata-memory/"
 

@@ -119,6 +119,10 @@ static const char *unlisted_reason(struct commit_search *c, const char *path, st
         return "is ignored on another replica, and so is excepted here";
     if (st_str_equal(st_str_of(file->skipped), ST_STR(ST_SKIP_COPY)))
         return "is " ST_SKIP_COPY;
+    if (st_str_equal(st_str_of(file->skipped), ST_STR(ST_SKIP_SESSIONS)))
+        return "is among a client's sessions";
+    if (st_str_equal(st_str_of(file->skipped), ST_STR(ST_SKIP_SETTINGS)))
+        return "is a client's configuration";
     if (file->scope == ST_SCOPE_NONE)
         return NULL;
 

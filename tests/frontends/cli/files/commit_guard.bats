@@ -68,6 +68,20 @@ staged() {
     has "$output" " .env-prod is named like credentials"
 }
 
+@test "the sessions and settings in a client's home are refused" {
+    put a/.openclaw/openclaw.json '{}'
+    put a/.openclaw/workspace/SOUL.md 'Be kind.'
+    put a/.openclaw/workspace/DREAMS.md 'A dream.'
+    put a/.openclaw/agents/main/sessions/one.jsonl '{"text": "a private chat"}'
+    person 0 -C a/.openclaw share "$HUB" --yes
+
+    git -C a/.openclaw add -A
+    is_refused "agents/main/sessions/one.jsonl is among a client's sessions" -C a/.openclaw commit -m Backup
+    has "$output" "openclaw.json is a client's configuration"
+    git -C a/.openclaw rm -rq --cached agents openclaw.json
+    git -C a/.openclaw commit -qm Backup
+}
+
 @test "what another machine ignores is refused too" {
     put a/.gitignore diary/
     create
