@@ -82,6 +82,8 @@ static bool records_are_due(const struct background *b, uint64_t pushed_ms)
 {
     if (b->unsent_ms == 0 || b->now_ms < b->unsent_ms + LOOK_MS || pushed_ms > b->unsent_ms)
         return false;
+    if (st_task_reports_are_locked(b->s))
+        return false;
     if (b->refused_ms == 0 && st_background_noted_ms(b->s, ST_NOTE_URGENT) >= pushed_ms)
         return true;
 

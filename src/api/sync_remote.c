@@ -11,6 +11,7 @@
 #include "api/replicas/replicas.h"
 #include "api/storage/redact.h"
 #include "api/storage/retired_replicas.h"
+#include "api/tasks/tasks.h"
 #include "api/workspace.h"
 #include "base/git/git_maintenance.h"
 #include "base/git/git_refusal.h"
@@ -593,6 +594,21 @@ static bool run_before_receiving(struct round *r)
     return st_sync_lock(&r->y) == ST_OK;
 }
 
+/* If the saved outcomes go first, the sync's own push has their records too. They may need a sync of their own,
+ * so the lock goes meanwhile. A failure is left to the attempt that follows the sync. */
+static int send_outcomes(struct round *r)
+{
+    strata *s = r->s;
+    if (r->o->take_only || r->for_ledger->error.code != STRATA_OK || !st_task_reports_wait(s))
+        return STRATA_OK;
+
+    st_sync_unlock(&r->y);
+    s->is_syncing = false;
+    (void)st_task_reports_decide(s);
+    s->is_syncing = true;
+    return st_sync_lock(&r->y) == ST_OK ? STRATA_OK : sync_fault(r);
+}
+
 /* Sets *again if another process changed the remote meanwhile. */
 static int exchange(struct round *r, bool *again)
 {
@@ -609,8 +625,10 @@ static int exchange(struct round *r, bool *again)
         ST_TRACE("sync: skips %s, which cannot be used", r->y.refusals[i].ref);
 
     int code = receive(r);
-    if (code == STRATA_OK && r->y.has_fetched && shares_requests(r))
+    if (code == STRATA_OK && r->y.has_fetched && shares_requests(r)) {
         (void)run_ledger_step(r, take_fetched_entries);
+        code = send_outcomes(r);
+    }
     if (code == STRATA_OK && ST_HAS(r->o, retire) && r->o->retire != NULL)
         code = st_lib_copy_retire(r->s, &r->y, r->o->retire);
 

@@ -163,7 +163,13 @@ static bool is_own_lock(strata *s, const struct st_command *release)
 static int submit_release(strata *s, const struct st_command *release, struct st_command *commands,
                           size_t count, struct st_ledger_result *results)
 {
+    /* Gathered entries are ordered together, so the first one names the edits for all. */
     struct st_grant_step step;
+    if (st_git_ledger_gathered_size(s->ledger) > 0) {
+        if (release->token != 0)
+            st_grant_mark_remove(s, release->token);
+        return st_lib_submit_plain(s, commands, count, results);
+    }
     if (!step_begin(&step, s, release))
         return st_lib_submit_plain(s, commands, count, results);
 

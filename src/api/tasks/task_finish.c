@@ -7,7 +7,6 @@
  */
 #include "api/tasks/tasks.h"
 
-#include "api/tasks/task_deleted_lines.h"
 #include "engine/store/log/lanes.h"
 
 #include <inttypes.h>
@@ -172,13 +171,8 @@ static int check_may_end(strata *s, const struct st_task_now *now, bool done)
 
 int st_task_check_saved_end(strata *s, const struct st_claim_end *end)
 {
-    /* The command was offline, so it has not seen what other machines have done to the task. */
     struct st_task_now now;
-    int code = st_lib_confirm(s);
-    if (code == STRATA_OK)
-        code = st_deleted_lines_follow_claims(s);
-    if (code == STRATA_OK)
-        code = st_task_as_logged(s, end->name, &now);
+    int code = st_task_as_logged(s, end->name, &now);
     if (code != STRATA_OK)
         return code;
 

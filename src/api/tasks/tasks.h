@@ -113,6 +113,11 @@ int st_task_report(strata *s, const struct st_claim_end *end);
 int st_task_may_report(strata *s, const struct st_claim_end *end);
 /* Submits the reports of other copies to the ledger. If another copy decides, does nothing. */
 int st_task_reports_decide(strata *s);
+bool st_task_reports_wait(strata *s);
+/* On a Git remote, a process holds this lock while it writes or decides a series of reports, so that no other one
+ * pushes a part of them. It only saves pushes, so a caller goes on without it. Returns a descriptor, or -1. */
+int st_task_reports_lock(strata *s, uint64_t wait_ms);
+bool st_task_reports_are_locked(const strata *s);
 
 /* --- taking and ending ------------------------------------------------------------------------ */
 

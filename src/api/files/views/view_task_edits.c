@@ -17,6 +17,9 @@
 
 #include <stdio.h>
 
+/* Enough for a process that only tests the lock of the reports. One that decides them uses the network. */
+#define LOCK_WAIT_MS 20
+
 struct task_edits {
     strata *s;
     const char *path;
@@ -348,6 +351,7 @@ static int grant_wishes(struct task_edits *w)
     strata *s = w->s;
     st_fd_close(&s->marks_fd); /* each agent has its own read marks */
     struct st_acting acting = st_act_as(s, s->files->agent);
+    ST_AUTO(st_fd_close) __attribute__((unused)) int lock = st_task_reports_lock(s, LOCK_WAIT_MS);
     s->stays_local = true; /* any command or hook may find the edit */
     int code = carry_out(w);
     s->stays_local = false;

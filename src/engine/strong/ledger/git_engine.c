@@ -81,12 +81,12 @@ static void wait_for_company(struct st_git_engine *g, struct st_git_waiter *wait
         st_sleep_ms(step_ms);
 }
 
-static enum st_code git_append(struct st_order *o, const struct st_entry *entry,
-                               struct st_mark *mark)
+/* *mark names the last entry. */
+static enum st_code append_all(struct st_git_engine *g, const struct st_entry *entry,
+                               struct st_str later, struct st_mark *mark)
 {
-    struct st_git_engine *g = git_of(o);
     struct st_git_waiter waiter;
-    enum st_code code = st_git_queue_enter(g, entry, &waiter);
+    enum st_code code = st_git_queue_enter(g, entry, later, &waiter);
     if (code != ST_OK)
         return code;
 
@@ -116,6 +116,12 @@ static enum st_code git_append(struct st_order *o, const struct st_entry *entry,
             refusal.since_ms != 0 ? "; " : "", refusal.message);
     return st_hint(g->fault, "it may have taken effect: when the remote is back, look at `strata "
                              "log --ops` before you retry it");
+}
+
+static enum st_code git_append(struct st_order *o, const struct st_entry *entry,
+                               struct st_mark *mark)
+{
+    return append_all(git_of(o), entry, ST_STR(""), mark);
 }
 
 /* The copy has only what the remote has confirmed. */
@@ -278,6 +284,45 @@ enum st_code st_git_ledger_refresh(struct st_ledger *s, uint64_t age_ms)
 {
     s->ask_ns = 0;
     return refresh(git_of(s->order), age_ms);
+}
+
+void st_git_ledger_gather(struct st_ledger *s)
+{
+    ST_ASSERT(!s->is_gathering);
+    s->is_gathering = true;
+}
+
+size_t st_git_ledger_gathered_size(const struct st_ledger *s)
+{
+    return s->gathered.n;
+}
+
+enum st_code st_git_ledger_send_gathered(struct st_ledger *s,
+                                         enum st_code (*visit)(void *arg,
+                                                               const struct st_ledger_event *e),
+                                         void *arg)
+{
+    ST_AUTO(st_buf_release) struct st_buf lines = s->gathered;
+    st_buf_init(&s->gathered, lines.alloc);
+    s->is_gathering = false;
+    if (lines.failed)
+        return st_fail(s->fault, ST_NO_MEMORY, "out of memory");
+
+    struct st_entry_line first;
+    struct st_str later = st_buf_str(&lines);
+    if (!st_entry_line_take(&later, &first))
+        return ST_OK;
+    if (st_ledger_remote(s) == NULL)
+        return st_file_moved(st_file_of(s->order));
+
+    struct st_mark last;
+    enum st_code code = append_all(git_of(s->order), &first.entry, later, &last);
+    st_machine_answered(s, code == ST_OK);
+    if (code != ST_OK)
+        return code;
+
+    uint64_t count = st_line_count(st_buf_str(&lines));
+    return st_ledger_events(s, last.number - count, count, visit, arg);
 }
 
 static bool is_pausing(const struct st_git_engine *g)

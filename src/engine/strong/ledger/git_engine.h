@@ -264,7 +264,8 @@ enum st_git_fate {
     ST_GIT_UNTRACEABLE, /* it was sent, and its position was archived before a turn looked */
 };
 
-/* The start of a file in the queue. The entry's line follows. */
+/* The start of a file in the queue. The lines of its entries follow. They share one fate, and the first one
+ * decides how they are sent. */
 struct st_git_ticket {
     uint8_t fate; /* one byte, so that no read sees half a change */
     bool seals, renews, has_after;
@@ -273,15 +274,16 @@ struct st_git_ticket {
     struct st_mark after;
     uint64_t if_gone;
     char tip[ST_OBJECT_ID_SIZE]; /* that its push expects */
-    struct st_chain chain;       /* after the entry, if that push succeeds */
+    struct st_chain chain;       /* after its last entry, if that push succeeds */
 };
 
 struct st_git_waiter {
     struct st_pathname path;
     int fd;
 };
+/* `later` has the lines of the entries that follow it. */
 enum st_code st_git_queue_enter(struct st_git_engine *g, const struct st_entry *entry,
-                                struct st_git_waiter *out);
+                                struct st_str later, struct st_git_waiter *out);
 struct st_git_ticket st_git_queue_look(struct st_git_engine *g, const struct st_git_waiter *waiter);
 /* No later push has the entry. Returns its last state. */
 struct st_git_ticket st_git_queue_leave(struct st_git_engine *g, struct st_git_waiter *waiter);

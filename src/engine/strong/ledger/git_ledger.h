@@ -124,6 +124,17 @@ enum st_code st_git_ledger_refresh(struct st_ledger *s, uint64_t age_ms);
  * that this machine is present. With `wait_ms` 0, it waits as long as an entry does. */
 enum st_code st_git_ledger_exchange(struct st_ledger *s, bool always_pushes, uint64_t wait_ms);
 
+/* Until st_git_ledger_send_gathered(), the handle only collects its entries, and each command gets ST_VERDICT_SAME.
+ * They get no receipts, so an entry must end each lease that it takes. */
+void st_git_ledger_gather(struct st_ledger *s);
+/* The size of the collected entries. Bytes; 0 if the handle does not gather. */
+size_t st_git_ledger_gathered_size(const struct st_ledger *s);
+/* Orders all of them with one push, or none. Then it visits their commands, as st_ledger_events() does. */
+enum st_code st_git_ledger_send_gathered(struct st_ledger *s,
+                                         enum st_code (*visit)(void *arg,
+                                                               const struct st_ledger_event *e),
+                                         void *arg);
+
 /* A listing that began at `asked_ns` has shown this tip. True: the copy ends there or was brought up to
  * date since, and no entry waits. So that counts as a fetch. Neither waits nor uses the network. */
 bool st_git_ledger_confirm_tip(struct st_ledger *s, const char *tip, uint64_t asked_ns);

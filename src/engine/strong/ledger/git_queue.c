@@ -1,8 +1,11 @@
 /*
- * git_queue.c - the entries that wait for a push: one file each, which its process keeps locked.
+ * git_queue.c - the entries that wait for a push: one file for each request, which its process keeps locked.
  *
  * A process that gives up removes its file, and then reads it. A turn marks a file as sent, and then
  * checks that it still exists. So either the push lacks the entry, or the process knows that it may have it.
+ *
+ * A turn may read a file while it is written, and must not send a part of it. So several entries stand between
+ * two empty lines.
  */
 #include "engine/strong/ledger/git_engine.h"
 #include "engine/strong/ledger/ledger_notes.h"
@@ -63,7 +66,7 @@ static int create_locked(struct st_git_engine *g, struct st_pathname *path)
 }
 
 enum st_code st_git_queue_enter(struct st_git_engine *g, const struct st_entry *entry,
-                                struct st_git_waiter *out)
+                                struct st_str later, struct st_git_waiter *out)
 {
     struct st_git_ticket ticket;
     memset(&ticket, 0, sizeof ticket);
@@ -77,7 +80,12 @@ enum st_code st_git_queue_enter(struct st_git_engine *g, const struct st_entry *
 
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     st_buf_add(&text, &ticket, sizeof ticket);
+    if (later.n > 0)
+        st_buf_add_char(&text, '\n');
     st_entry_line_add(&text, 0, entry);
+    st_buf_add_str(&text, later);
+    if (later.n > 0)
+        st_buf_add_char(&text, '\n');
     if (text.failed)
         return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
 
@@ -121,7 +129,8 @@ struct queue_walk {
     /* The current file. */
     int fd;
     struct st_git_ticket ticket;
-    struct st_entry_line line;
+    struct st_entry_line line; /* its first entry */
+    struct st_str entries;     /* the lines of all */
 };
 
 static enum st_code set_fate(struct queue_walk *w, enum st_git_fate fate)
@@ -143,6 +152,12 @@ static enum st_code visit_open_file(struct queue_walk *w)
     if (!is_whole)
         return ST_OK;
     memcpy(&w->ticket, st_take_front(&text, sizeof w->ticket).p, sizeof w->ticket);
+    if (st_take_text(&text, "\n")) {
+        if (text.n < 2 || text.p[text.n - 2] != '\n')
+            return ST_OK;
+        text.n--;
+    }
+    w->entries = text;
     return st_entry_line_take(&text, &w->line) ? w->visit(w) : ST_OK;
 }
 
@@ -254,7 +269,9 @@ static enum st_code gather(struct queue_walk *w)
 
     memcpy(w->ticket.tip, w->g->cursor.tip, sizeof w->ticket.tip);
     w->ticket.chain = w->header->after;
-    st_git_batch_step(&w->ticket.chain, &w->line.entry);
+    struct st_entry_line line;
+    for (struct st_str rest = w->entries; st_entry_line_take(&rest, &line);)
+        st_git_batch_step(&w->ticket.chain, &line.entry);
     enum st_code code = set_fate(w, ST_GIT_SENT);
     if (code != ST_OK || is_removed(w->g->file->log.env, w->fd))
         return code;
@@ -262,7 +279,7 @@ static enum st_code gather(struct queue_walk *w)
     w->header->after = w->ticket.chain;
     if (w->ticket.seals)
         w->header->state = ST_BATCH_SEALED;
-    st_entry_line_add(w->lines, 0, &w->line.entry);
+    st_buf_add_str(w->lines, w->entries);
     return w->lines->failed ? st_fail(w->g->fault, ST_NO_MEMORY, "out of memory") : ST_OK;
 }
 

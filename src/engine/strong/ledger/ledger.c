@@ -3,6 +3,7 @@
 
 #include "base/os/trace.h"
 #include "engine/core/own_entities.h"
+#include "engine/strong/ledger/entry_lines.h"
 #include "engine/strong/ledger/ledger_notes.h"
 #include "engine/strong/ledger/ledger_programs.h"
 #include "engine/strong/ledger/ledger_trace.h"
@@ -77,6 +78,7 @@ enum st_code st_ledger_stand(struct st_ledger **out, struct st_order *order,
     st_buf_init(&s->raw, alloc);
     st_buf_init(&s->key, alloc);
     st_buf_init(&s->names, alloc);
+    st_buf_init(&s->gathered, alloc);
     order->machine = (struct st_order_machine){apply_entry, s};
     *out = s;
     return ST_OK;
@@ -93,6 +95,7 @@ void st_ledger_close(struct st_ledger *s)
     st_buf_release(&s->raw);
     st_buf_release(&s->key);
     st_buf_release(&s->names);
+    st_buf_release(&s->gathered);
     free(s);
 }
 
@@ -265,6 +268,16 @@ enum st_code st_ledger_encode(struct st_ledger *s, struct st_command *commands, 
     return ST_OK;
 }
 
+static enum st_code gather(struct st_ledger *s, const struct st_entry *e,
+                           struct st_ledger_result *results)
+{
+    ST_ASSERT(e->after == NULL && e->if_gone == 0);
+    for (size_t i = 0; i < e->count; i++)
+        results[i] = (struct st_ledger_result){.verdict = ST_VERDICT_SAME};
+    st_entry_line_add(&s->gathered, 0, e);
+    return s->gathered.failed ? st_fail(s->fault, ST_NO_MEMORY, "out of memory") : ST_OK;
+}
+
 static enum st_code order(struct st_ledger *s, struct st_entry e, struct st_command *commands,
                           size_t count, struct st_ledger_result *results)
 {
@@ -273,12 +286,16 @@ static enum st_code order(struct st_ledger *s, struct st_entry e, struct st_comm
     struct st_mark mark;
     ST_ASSERT(count > 0 && count <= ST_ENTRY_COMMANDS_MAX);
     enum st_code code = st_ledger_encode(s, commands, count, raw);
-    if (code == ST_OK)
-        code = st_receipt_ask(s, e.agent, commands, count);
     if (code != ST_OK)
         return code;
     e.commands = raw;
     e.count = count;
+    if (s->is_gathering)
+        return gather(s, &e, results);
+
+    code = st_receipt_ask(s, e.agent, commands, count);
+    if (code != ST_OK)
+        return code;
     code = o->engine->append(o, &e, &mark);
     if (code == ST_UNAVAILABLE || code == ST_CONFLICT)
         st_receipt_answer(s, e.agent, commands, NULL, count);

@@ -37,6 +37,9 @@ struct st_ledger {
     uint64_t ask_ns;             /* until then, st_ledger_reach() repeats its answer */
     struct st_deadline none_due; /* when the handle last found no expiry */
     bool cut_off;
+    /* See st_git_ledger_gather(). */
+    bool is_gathering;
+    struct st_buf gathered; /* entry_lines.h */
 };
 
 /* Ends a read. If it failed without a fault, sets one. */
