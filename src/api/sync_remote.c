@@ -787,7 +787,8 @@ int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_resul
         st_git_maintain_if_due(repository, s->log.dir);
 
     bool is_whole = r.has_collected && !options->take_only && !s->is_nested;
-    if (is_whole && code == STRATA_OK && ledger->error.code == STRATA_OK)
+    bool is_before_push = ST_HAS(options, if_written) && options->if_written;
+    if (is_whole && !is_before_push && code == STRATA_OK && ledger->error.code == STRATA_OK)
         st_replicas_note_lagging(s);
     st_clock_note_disagreement(s);
 

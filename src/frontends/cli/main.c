@@ -155,7 +155,7 @@ int main(int argc, char **argv)
         status = 0;
     status = finish_output(&c, status);
     cli_update_files(&c);
-    git_hooks_add_guard(&c);
+    git_hooks_upgrade(&c);
     cli_notices(&c);
     if (status == 0)
         warn_of_unsent(&c);

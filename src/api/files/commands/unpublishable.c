@@ -51,7 +51,8 @@ static bool is_shared(struct commit_search *c, const struct st_file_entry *e, st
         return true;
 
     struct st_shared_past past;
-    return st_shared_past_read(c->s, e->path, text_of(c, id), &past) == STRATA_OK &&
+    return st_files_list(c->s) == STRATA_OK &&
+           st_shared_past_read(c->s, e->path, text_of(c, id), &past) == STRATA_OK &&
            (past.has_text || past.had_text);
 }
 
@@ -102,15 +103,17 @@ static const char *unlisted_reason(struct commit_search *c, const char *path, st
 
 static int judge_unlisted(struct commit_search *c, struct st_str changes)
 {
-    int code = st_files_list(c->s);
-    if (code != STRATA_OK)
-        return code;
-
     while (changes.n > 0) {
         struct st_str change = st_take_until(&changes, '\0');
         struct st_str path = change.p[0] == ':' ? st_take_until(&changes, '\0') : ST_STR("");
         bool is_added = path.n > 0 && change.p[change.n - 1] == 'A';
-        if (!is_added || st_files_entry(c->s, path.p) != NULL)
+        if (!is_added)
+            continue;
+
+        int code = c->s->files->loaded ? STRATA_OK : st_files_list(c->s);
+        if (code != STRATA_OK)
+            return code;
+        if (st_files_entry(c->s, path.p) != NULL)
             continue;
 
         st_path_candidates_add(&c->added, (struct st_path_candidate){.path = path.p});

@@ -74,6 +74,15 @@ static bool find_commit(struct st_git_activity *a, const char *name, char id[ST_
     return id[0] != '\0';
 }
 
+/* Mostly HEAD is still on the usual branch, and Git's files tell that without a process. */
+static bool read_usual_head(const struct st_git_activity *a, char id[ST_OBJECT_ID_SIZE])
+{
+    char own[ST_PATH_SIZE], common[ST_PATH_SIZE];
+    return a->now.branch[0] != '\0' && st_git_own_dir(a->s->files->root, own) &&
+           !st_git_has_reftable(own) && st_git_is_on_branch(own, a->now.branch) &&
+           st_git_common_dir(own, common) && st_git_ref_read(common, a->now.branch, id);
+}
+
 static void read_branch(struct st_git_activity *a, char branch[ST_PATH_SIZE])
 {
     const char *const args[] = {"symbolic-ref", "--quiet", "HEAD", NULL};
@@ -339,12 +348,21 @@ static void list_usual_commits(struct st_git_activity *a, struct st_buf *out)
         (void)st_git_no_answer(&a->git, NULL);
 }
 
-static void link_changes(struct st_git_activity *a)
+/* Whether HEAD leads to all commits of list_changes(). */
+static bool lists_only_head(const struct st_git_activity *a)
+{
+    for (const struct st_head_move *move = a->moves; move < a->moves + a->move_count; move++)
+        if (move->reads_files && !st_str_equal(move->commit, st_str_of(a->now.head)))
+            return false;
+    return !a->s->files->is_merge_driver;
+}
+
+static void link_changes(struct st_git_activity *a, bool are_all_usual)
 {
     enum { USUAL, MADE_BY };
     ST_AUTO(st_buf_release) struct st_buf usual = st_buf_new();
     struct st_map commits = {0};
-    if (!a->looks_back)
+    if (!are_all_usual)
         list_usual_commits(a, &usual);
     for (struct st_str rest = st_buf_str(&usual); rest.n > 0;)
         *st_map_at(&commits, USUAL, st_take_until(&rest, '\n')) = 1;
@@ -356,7 +374,7 @@ static void link_changes(struct st_git_activity *a)
         struct st_new_change *c = &a->changes[i];
         size_t made_by = st_map_get(&commits, MADE_BY, c->is.commit);
         c->made_by = made_by != 0 ? &a->moves[made_by - 1] : NULL;
-        c->is_on_usual_branch = a->looks_back || st_map_get(&commits, USUAL, c->is.commit) != 0;
+        c->is_on_usual_branch = are_all_usual || st_map_get(&commits, USUAL, c->is.commit) != 0;
 
         size_t *first = st_map_at(&a->first_changes, 0, c->is.path);
         if (*first != 0) {
@@ -397,7 +415,8 @@ static void read_activity(struct st_git_activity *a)
     if (is_index_unchanged && a->move_count == 0 && !is_merging)
         return;
 
-    if (!st_git_resolve(&a->git, "HEAD", a->now.head))
+    bool has_stayed = read_usual_head(a, a->now.head);
+    if (!has_stayed && !st_git_resolve(&a->git, "HEAD", a->now.head))
         a->now.head[0] = '\0';
     if (is_first)
         begin_position(a);
@@ -406,7 +425,7 @@ static void read_activity(struct st_git_activity *a)
     if (!may_have_commits && !is_first)
         return;
 
-    bool is_on_usual_branch = follow_branch(a);
+    bool is_on_usual_branch = has_stayed || follow_branch(a);
     if (is_on_usual_branch)
         strcpy(a->now.imported, a->now.head);
     if (!may_have_commits || a->now.head[0] == '\0')
@@ -420,7 +439,7 @@ static void read_activity(struct st_git_activity *a)
         (void)st_git_merge_base(&a->git, a->upstream, a->last.imported, a->fork_point);
     list_changes(a);
     if (a->change_count > 0)
-        link_changes(a);
+        link_changes(a, is_on_usual_branch && lists_only_head(a));
 }
 
 int st_git_activity(strata *s, struct st_git_activity **out)
@@ -465,7 +484,7 @@ void st_git_activity_look_back(strata *s)
     a->has_acted = a->looks_back = true;
     read_changes(a, ST_GIT_ARGS(ST_LIST_CHANGES, PAST_COMMITS_MAX, "--min-parents=1", merged, "--"),
                  ST_STR(""));
-    link_changes(a);
+    link_changes(a, true);
 }
 
 bool st_git_may_concern(strata *s, const struct st_file_entry *e)

@@ -30,13 +30,22 @@
     "    [ -e " FIRST_WRITE " ] || ln " IN_GIT(older) " " FIRST_WRITE " 2>/dev/null || :\n" \
     "    " RENEW(mark) "\n"
 
+/* Git may move each remote branch in a transaction of its own, and one update serves them all. So a mark names the
+ * Git process. Containers reuse its id, but on Linux its directory is dated when it is first looked up. */
+#define GIT_PROCESS "\"/proc/$PPID\""
+#define SERVED_MARK IN_GIT(GIT_HOOKS_SERVED_FILE)
+#define MARK_SERVED "[ -d " GIT_PROCESS " ] || :; echo \"$PPID\" 2>/dev/null >" SERVED_MARK " || :"
+#define IS_SERVED \
+    "read -r served 2>/dev/null <" SERVED_MARK " && [ \"$served\" = \"$PPID\" ] && " \
+    "[ ! " GIT_PROCESS " -nt " SERVED_MARK " ]"
+
 const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
     [GIT_PRE_PUSH] = {
         .name = "pre-push",
         .serves_lfs = true,
         .purpose = "sends the records before the commits",
         .sign = "--before-push",
-        .script = CALL("sync \"$1\" --before-push"),
+        .script = CALL("sync \"$1\" --before-push") "\n" MARK_SERVED,
         /* The user's lines may need the same input. */
         .guard =
             "strata_refs=$(cat)\n"
@@ -45,6 +54,7 @@ const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
     },
     /* A pull overwrites a file that an edit has made equal to HEAD again. So does a merge, long after its fetch.
      * It sets ORIG_HEAD before it writes files, whereas a rebase does that afterwards.
+     * A new remote branch concerns the files only in a pull, or if HEAD has its name. A reftable hides that name.
      * A rebase that has no commit to copy runs no post-rewrite hook, so its end is found here.
      * Git stores a stash before it resets the files. After its pop, they get what a pull has had to leave out. */
     [GIT_REFERENCE_TRANSACTION] = {
@@ -60,9 +70,17 @@ const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
         .script =
             "rebase=${GIT_DIR:-.git}/rebase-merge\n"
             "[ -d \"$rebase\" ] || rebase=${GIT_DIR:-.git}/rebase-apply\n"
-            "while [ \"$1\" = committed ] && read -r _ commit ref; do\n"
+            "while [ \"$1\" = committed ] && read -r old commit ref; do\n"
             "    case $ref:$GIT_REFLOG_ACTION in\n"
-            "    refs/remotes/*) name=" AFTER_FETCH " ;;\n"
+            "    refs/remotes/*)\n"
+            "        read -r head 2>/dev/null <" IN_GIT("HEAD") " || :\n"
+            "        case $old:$GIT_REFLOG_ACTION:$head in\n"
+            "        *[!0]*:*:ref:* | *:pull* | */\"${ref##*/}\" | */.invalid) ;;\n"
+            "        *:ref:*) continue ;;\n"
+            "        esac\n"
+            "        if " IS_SERVED "; then break; fi\n"
+            "        " MARK_SERVED "\n"
+            "        name=" AFTER_FETCH " ;;\n"
             "    ORIG_HEAD:merge* | ORIG_HEAD:pull*)\n"
             "        [ ! -d \"$rebase\" ] || break\n"
             "        name=" BEFORE_MERGE " ;;\n"
@@ -135,6 +153,17 @@ const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
     },
 };
 /* clang-format on */
+
+uint64_t git_hooks_checksum(void)
+{
+    uint64_t sum = 0;
+    for (const struct git_hook *hook = git_hooks; hook < git_hooks + GIT_HOOK_COUNT; hook++) {
+        sum += st_checksum(hook->script, strlen(hook->script));
+        if (hook->guard != NULL)
+            sum += st_checksum(hook->guard, strlen(hook->guard));
+    }
+    return sum;
+}
 
 bool git_hook_run(struct cli *c, const char *name)
 {

@@ -26,6 +26,12 @@ struct git_hook {
 };
 extern const struct git_hook git_hooks[GIT_HOOK_COUNT];
 
+/* In the worktree's Git directory: the id of the last Git process for whose remote branches Strata has run. */
+#define GIT_HOOKS_SERVED_FILE "strata-hooks-served"
+
+/* Of all scripts and guards. */
+uint64_t git_hooks_checksum(void);
+
 /* For `strata hook NAME`. False: no Git hook calls that name. */
 bool git_hook_run(struct cli *c, const char *name);
 

@@ -18,6 +18,7 @@
 
 #define PLACES_FILE  "strata-hooks"
 #define PROGRAM_FILE "strata-hooks-program"
+#define SCRIPTS_FILE "strata-hooks-scripts"
 
 #define SETTINGS_PERIOD_MS (60 * 1000)
 
@@ -337,6 +338,18 @@ static struct st_pathname stamp_line(struct cli *c)
     return line;
 }
 
+static struct st_pathname scripts_line(void)
+{
+    struct st_pathname line;
+    (void)snprintf(line.text, sizeof line.text, "%016" PRIx64, git_hooks_checksum());
+    return line;
+}
+
+static bool has_current_scripts(struct cli *c)
+{
+    return st_file_has_line(st_git_common_file(c->s, SCRIPTS_FILE).text, scripts_line().text);
+}
+
 /* The file's time dates the pending item, so it is written only if it changes. Returns whether it does. */
 static bool store(struct cli *c, const char *name, const char *text)
 {
@@ -424,6 +437,8 @@ void git_hooks_install(struct cli *c, enum git_hooks_mode mode)
     char program[ST_PATH_SIZE];
     if (mode != GIT_HOOKS_FOLLOW && st_program_lasting_path(program))
         (void)store(c, PROGRAM_FILE, program);
+    if (mode != GIT_HOOKS_FOLLOW)
+        (void)store(c, SCRIPTS_FILE, cli_format(c, "%s\n", scripts_line().text));
 
     if (lacks_guard)
         commit_guard_ignore_credentials(c);
@@ -437,11 +452,10 @@ void git_hooks_install(struct cli *c, enum git_hooks_mode mode)
     (void)store(c, PLACES_FILE, cli_format(c, "%s\n%s", stamp_line(c).text, setup.places));
 }
 
-void git_hooks_add_guard(struct cli *c)
+void git_hooks_upgrade(struct cli *c)
 {
     bool may_write = c->s != NULL && !strata_is_read_only(c->s);
-    if (may_write && st_git_carries_shared_files(c->s) &&
-        !st_exists(st_git_common_file(c->s, COMMIT_GUARD_FILE).text))
+    if (may_write && st_git_carries_shared_files(c->s) && !has_current_scripts(c))
         git_hooks_install(c, GIT_HOOKS_RENEW);
 }
 
@@ -453,7 +467,7 @@ void git_hooks_follow(struct cli *c)
 
     char program[ST_PATH_SIZE];
     (void)st_file_head(st_git_common_file(c->s, PROGRAM_FILE).text, program, sizeof program);
-    if (!st_is_executable(program))
+    if (!st_is_executable(program) || !has_current_scripts(c))
         git_hooks_install(c, GIT_HOOKS_RENEW);
     else if (!st_file_has_line(places.text, stamp_line(c).text))
         git_hooks_install(c, GIT_HOOKS_FOLLOW);
@@ -464,7 +478,7 @@ bool git_hooks_remove(struct cli *c, bool *removed)
     const char *const notes[] = {PLACES_FILE,          PROGRAM_FILE,      ST_GIT_FIRST_WRITE_MARK,
                                  ST_GIT_MISSING_HOOKS, ST_GIT_INDEX_MARK, ST_GIT_WRITE_MARK,
                                  ST_GIT_RESTORE_MARK,  ST_GIT_RESET_MARK, ST_GIT_WRITTEN_INDEX,
-                                 COMMIT_GUARD_FILE};
+                                 COMMIT_GUARD_FILE,    SCRIPTS_FILE,      GIT_HOOKS_SERVED_FILE};
     for (size_t i = 0; i < sizeof notes / sizeof *notes; i++)
         (void)st_file_remove(st_git_common_file(c->s, notes[i]).text);
 

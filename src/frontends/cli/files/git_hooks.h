@@ -6,7 +6,8 @@
  *
  * The file strata-hooks in Git's common directory has a line "file NAME" or "config NAME" for each place that has
  * had a hook, so that Strata can tell a removed hook from a new one. Its line "stamp CHECKSUM" covers the files
- * that decide which hooks run. strata-hooks-program has the path that they call.
+ * that decide which hooks run. strata-hooks-program has the path that they call, and strata-hooks-scripts the
+ * checksum of their scripts.
  */
 #ifndef ST_GIT_HOOKS_H
 #define ST_GIT_HOOKS_H
@@ -20,8 +21,8 @@ enum git_hooks_mode {
 };
 
 void git_hooks_install(struct cli *c, enum git_hooks_mode mode);
-/* Renews the hooks of a shared folder once, if they are from before commit_guard.h. */
-void git_hooks_add_guard(struct cli *c);
+/* Renews the hooks of a shared folder once, if they are those of another release. */
+void git_hooks_upgrade(struct cli *c);
 /* After an installation, notices a later change, such as a new core.hooksPath or a moved program.
  * Without one, it starts at most one process in a minute. */
 void git_hooks_follow(struct cli *c);
