@@ -67,6 +67,8 @@ struct file_version {
     struct st_file_version version;
     size_t index;
     uint64_t order_ms;
+    bool is_read;
+    json_t *change; /* once it is read; NULL: it is left out */
 };
 
 struct change_search {
@@ -86,6 +88,8 @@ static void search_release(struct change_search *search)
 {
     st_git_users_release(&search->users);
     st_arena_reset(&search->arena);
+    for (size_t i = 0; i < search->count; i++)
+        json_decref(search->found[i].change);
     free(search->found);
 }
 
@@ -140,13 +144,32 @@ static json_t *with_diff(json_t *change, struct st_str hunks, struct out_diff_si
     return shown.n < hunks.n ? out_json_set(change, "cut", json_true()) : change;
 }
 
+/* Takes `authors`. NULL: out of memory. */
+static json_t *change_json(const struct change_search *search, const char *path,
+                           const struct st_file_version *v, json_t *authors,
+                           struct st_plain_edit texts)
+{
+    json_t *change =
+        json_pack("{s:s,s:s,s:o,s:o}", "file", path, "change", out_file_change_name(v->change),
+                  "time", out_json_time(v->origin.time_ms), "authors", authors);
+    if (texts.is_concurrent)
+        change = out_json_set(change, "concurrent", json_true());
+    if (v->follows_dropped)
+        change = out_json_set(change, "earlier_dropped", json_true());
+
+    ST_AUTO(st_buf_release) struct st_buf hunks = st_buf_new();
+    struct out_diff_size size;
+    if (out_line_diff(texts.before, texts.after, &hunks, &size))
+        return with_diff(change, st_buf_str(&hunks), size, search->query->diff_size_max);
+    json_decref(change);
+    return NULL;
+}
+
 /* Takes `authors`. Leaves out an edit without effect, as of a replica that has found the same text. */
 static int add_change(struct change_search *search, const char *path,
                       const struct st_file_version *v, json_t *authors)
 {
-    json_auto_t *change =
-        json_pack("{s:s,s:s,s:o,s:o}", "file", path, "change", out_file_change_name(v->change),
-                  "time", out_json_time(v->origin.time_ms), "authors", authors);
+    json_auto_t *kept_authors = authors;
     ST_AUTO(st_buf_release) struct st_buf before = st_buf_new(), after = st_buf_new();
     int code = STRATA_OK;
     if (!creates_file(v->change))
@@ -167,19 +190,10 @@ static int add_change(struct change_search *search, const char *path,
         !is_by_merge(v) && !st_has_lines_in_order(st_buf_str(&shown), st_buf_str(&after));
     if (code != STRATA_OK || !(has_effect || has_lost))
         return code;
-    if (is_concurrent)
-        change = out_json_set(change, "concurrent", json_true());
-    if (v->follows_dropped)
-        change = out_json_set(change, "earlier_dropped", json_true());
 
-    ST_AUTO(st_buf_release) struct st_buf hunks = st_buf_new();
-    struct out_diff_size size;
-    if (!out_line_diff(st_buf_str(&before), st_buf_str(&after), &hunks, &size))
-        return STRATA_NO_MEMORY;
-
-    json_t *whole =
-        with_diff(json_incref(change), st_buf_str(&hunks), size, search->query->diff_size_max);
-    return json_array_append_new(search->changes, whole) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+    struct st_plain_edit texts = {0, st_buf_str(&before), st_buf_str(&after), is_concurrent};
+    json_t *change = change_json(search, path, v, json_incref(kept_authors), texts);
+    return json_array_append_new(search->changes, change) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
 }
 
 /* --- versions --------------------------------------------------------------------------------- */
@@ -219,6 +233,54 @@ static int newest_first(const void *one, const void *other)
     return (a->index > b->index) - (a->index < b->index);
 }
 
+/* The versions of one file that are listed. */
+struct file_reading {
+    struct change_search *search;
+    struct st_file_versions versions;
+    struct file_version **found; /* for each of those */
+};
+
+static int keep_plain_edit(void *arg, const struct st_plain_edit *edit)
+{
+    const struct file_reading *r = arg;
+    struct file_version *one = r->found[edit->index];
+    one->is_read = !edit->is_concurrent || r->search->may_be_concurrent;
+    if (!one->is_read || st_str_equal(edit->before, edit->after))
+        return STRATA_OK;
+
+    json_t *authors = authors_of(r->search, &one->version, 1);
+    one->change = change_json(r->search, one->path, &one->version, authors, *edit);
+    return one->change != NULL ? STRATA_OK : STRATA_NO_MEMORY;
+}
+
+/* Reads the plain edits among the first `count` versions, file by file. */
+static int read_plain_edits(struct change_search *search, size_t count)
+{
+    /* The versions of a file have consecutive indexes, the newest first. */
+    struct file_version **by_index =
+        st_arena_take(&search->arena, (search->count + 1) * sizeof(struct file_version *));
+    struct st_file_version *list = st_arena_take(&search->arena, (count + 1) * sizeof *list);
+    if (by_index == NULL || list == NULL)
+        return STRATA_NO_MEMORY;
+    for (size_t i = 0; i < search->count; i++)
+        by_index[search->found[i].index] = i < count ? &search->found[i] : NULL;
+    by_index[search->count] = NULL;
+
+    int code = STRATA_OK;
+    for (size_t at = 0; at < search->count && code == STRATA_OK;) {
+        struct file_reading r = {search, {list}, by_index + at};
+        for (; by_index[at] != NULL && by_index[at]->path == r.found[0]->path; at++)
+            list[r.versions.count++] = by_index[at]->version;
+
+        if (r.versions.count == 0)
+            at++;
+        else
+            code =
+                st_plain_edit_each(search->s, r.found[0]->path, &r.versions, keep_plain_edit, &r);
+    }
+    return code;
+}
+
 int out_file_versions(strata *s, const struct out_changes_query *query, json_t *changes, bool *more)
 {
     ST_AUTO(search_release)
@@ -232,9 +294,15 @@ int out_file_versions(strata *s, const struct out_changes_query *query, json_t *
 
     *more = query->limit != 0 && search.count > query->limit;
     size_t count = *more ? query->limit : search.count;
+    if (code == STRATA_OK)
+        code = read_plain_edits(&search, count);
     for (size_t i = 0; code == STRATA_OK && i < count; i++) {
         const struct file_version *one = &search.found[i];
-        code = add_change(&search, one->path, &one->version, authors_of(&search, &one->version, 1));
+        if (!one->is_read)
+            code = add_change(&search, one->path, &one->version,
+                              authors_of(&search, &one->version, 1));
+        else if (one->change != NULL && json_array_append(changes, one->change) != 0)
+            code = STRATA_NO_MEMORY;
     }
     return code;
 }

@@ -5,6 +5,7 @@
 #include "engine/merge/line_merge.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 /* Unchanged lines around a change, as in Git. */
 #define CONTEXT_LINES 3
@@ -17,12 +18,12 @@ struct diff_line {
 
 /* Lists the lines of both texts, a common one once. Returns their count. */
 static size_t interleave(struct st_str before, struct st_str after, const size_t *match,
-                         struct diff_line *lines)
+                         size_t skipped, struct diff_line *lines)
 {
     size_t count = 0, old = 0, new = 0;
     while (before.n > 0 || after.n > 0) {
         struct diff_line *line = &lines[count++];
-        *line = (struct diff_line){.sign = '+', .old = old, .new = new};
+        *line = (struct diff_line){.sign = '+', .old = skipped + old, .new = skipped + new};
         if (before.n > 0 && match[old] == ST_NO_LINE)
             line->sign = '-';
         else if (before.n > 0 && match[old] == new)
@@ -94,16 +95,52 @@ static void add_hunks(const struct diff_line *lines, size_t count, struct st_buf
     }
 }
 
+/* The size of the whole lines with which both texts begin. */
+static size_t common_start(struct st_str a, struct st_str b)
+{
+    size_t size = 0;
+    while (size < a.n && size < b.n && a.p[size] == b.p[size])
+        size++;
+    while (size > 0 && a.p[size - 1] != '\n')
+        size--;
+    return size;
+}
+
+/* Cuts off the lines that both texts have at their start and end, except for the context. So a small change of a long
+ * text is compared quickly. Returns how many lines it has cut from the start. */
+static size_t keep_changed_part(struct st_str *a, struct st_str *b)
+{
+    size_t start = common_start(*a, *b), end = 0;
+    size_t end_max = MIN(a->n, b->n) - start;
+    while (end < end_max && a->p[a->n - end - 1] == b->p[b->n - end - 1])
+        end++;
+
+    /* The first of these lines may be common only in part. */
+    struct st_str behind = st_text_from(*a, a->n - end);
+    for (int i = 0; i <= CONTEXT_LINES; i++)
+        (void)st_take_until(&behind, '\n');
+    a->n -= behind.n;
+    b->n -= behind.n;
+
+    for (int i = 0; i < CONTEXT_LINES && start > 0; i++) {
+        const char *earlier_end = memrchr(a->p, '\n', start - 1);
+        start = earlier_end != NULL ? (size_t)(earlier_end - a->p) + 1 : 0;
+    }
+    *b = st_text_from(*b, start);
+    return st_line_count(st_take_front(a, start));
+}
+
 bool out_line_diff(struct st_str before, struct st_str after, struct st_buf *hunks,
                    struct out_diff_size *size)
 {
     *size = (struct out_diff_size){0};
+    size_t skipped = keep_changed_part(&before, &after);
     size_t *match = NULL;
     struct diff_line *lines =
         calloc(st_line_count(before) + st_line_count(after) + 1, sizeof *lines);
     bool has_memory = lines != NULL && st_lines_match(before, after, &match) == ST_OK;
     if (has_memory)
-        add_hunks(lines, interleave(before, after, match, lines), hunks, size);
+        add_hunks(lines, interleave(before, after, match, skipped, lines), hunks, size);
 
     free(match);
     free(lines);

@@ -115,6 +115,16 @@ int st_file_text_after(strata *s, const char *path, uint64_t edits, struct st_bu
 int st_file_texts_of_author(strata *s, const char *path, const struct st_file_version *v,
                             struct st_buf *before, struct st_buf *after, bool *is_concurrent);
 
+/* What the author of a version had, and saved. */
+struct st_plain_edit {
+    size_t index; /* of the version */
+    struct st_str before, after;
+    bool is_concurrent; /* as above; then it has certainly added a line */
+};
+/* Visits most edits, at a fraction of the cost of the two functions above. The visitor must not use the handle. */
+int st_plain_edit_each(strata *s, const char *path, const struct st_file_versions *versions,
+                       int (*visit)(void *arg, const struct st_plain_edit *edit), void *arg);
+
 /* As strata_events(), for the cursors after `after`, up to `last`. Some cursors of a save have no event. */
 int st_events_between(strata *s, uint64_t after, uint64_t last,
                       int (*visit)(void *arg, const strata_event *e), void *arg);

@@ -9,6 +9,7 @@ library_sources += files(
   'memory_tracking.c',
   'offer_answer.c',
   'own_changes.c',
+  'plain_edits.c',
   'preview.c',
   'problems.c',
   'removal_answer.c',

@@ -130,12 +130,18 @@ struct st_buf st_saves_text_of(struct st_saves *h, size_t age)
     return render(h);
 }
 
-struct st_str st_saves_starting_text(struct st_saves *h, size_t age)
+struct st_buf st_saves_starting_text_of(struct st_saves *h, size_t age)
 {
     const struct st_save *save = st_saves_get(h, age);
     st_saves_show(h, st_saves_ancestors(h, age));
     (void)replay(h, save, save->header.merge_edit_count);
-    return st_saves_shown_text(h);
+    return render(h);
+}
+
+struct st_str st_saves_starting_text(struct st_saves *h, size_t age)
+{
+    struct st_buf text = st_saves_starting_text_of(h, age);
+    return st_saves_keep(h, &text);
 }
 
 struct st_str st_saves_merge_texts(struct st_saves *h, const struct st_merge_input *input)

@@ -16,6 +16,8 @@ struct st_str st_saves_lines(struct st_saves *h, struct st_save_set set);
 struct st_buf st_saves_text_of(struct st_saves *h, size_t age);
 /* The lines of a save's ancestors with its merge edits: the text that its author started from. */
 struct st_str st_saves_starting_text(struct st_saves *h, size_t age);
+/* The same, but the caller releases it. */
+struct st_buf st_saves_starting_text_of(struct st_saves *h, size_t age);
 /* The text of st_text_merge(). */
 struct st_str st_saves_merge_texts(struct st_saves *h, const struct st_merge_input *input);
 /* Whether a save that `set` has and `other` lacks had this text. */
