@@ -92,6 +92,7 @@ static const struct st_local_row in_views[] = {
     {"displaced/", ST_OMIT, ST_SWEEP_OR_DELETE, "Replaced files to which a program may still write."},
     {"git-position git-index* git-unstaged git-merge pulled-*", ST_COPY, ST_NO_TEXT,
      "Where Git was at the last update, its index, what has yet to be staged, the merge driver's last run, and a queue's last recorded commit."},
+    {"queue-shown-*", ST_OMIT, ST_NO_TEXT, "Up to which event a queue is up to date."},
     {"new-folders unreceived guessed", ST_COPY, ST_NO_TEXT,
      "Folders that wait until they are quiet; shared files that a directory lacks; files that a guess has changed."},
     {"named-local erased-untold outside-*", ST_COPY, ST_NO_TEXT, "Which notices Strata has given, or still owes."},

@@ -8,6 +8,7 @@ library_sources += files(
   'queue_file_edits.c',
   'queue_file_new.c',
   'queue_file_numbers.c',
+  'queue_file_patch.c',
   'queue_file_read.c',
   'queue_file_restore.c',
   'queue_file_write.c',

@@ -95,6 +95,8 @@ struct st_queue_file {
 
 /* ST_OK or ST_NO_MEMORY. Release *out in both cases. */
 enum st_code st_queue_file_read(struct st_str text, struct st_queue_file *out);
+/* The same at a fraction of the cost, but without what the words of the tasks mean. */
+enum st_code st_queue_file_read_layout(struct st_str text, struct st_queue_file *out);
 void st_queue_file_release(struct st_queue_file *f);
 /* The state that a task's own box names, whatever its section is. NULL: it has no box. */
 const char *st_queue_file_box(const struct st_queue_file *f, const struct st_file_task *task);
@@ -197,6 +199,9 @@ void st_queue_file_new_tasks(struct st_view_call *c, struct st_queue_file *f,
 enum st_code st_queue_file_write(const struct st_view_source *src, struct st_queue_file *f,
                                  uint64_t version, bool all, struct st_rendering *out,
                                  struct st_str *text);
+/* Adds a task's line with its dots to a version that is being made. False: there is no such task. */
+bool st_queue_file_add_task(struct st_view_call *c, struct st_str number, struct st_rendering *out,
+                            struct st_queue_task *task);
 /* Whether a task in this state may stand in a section with that state, which may be NULL. */
 bool st_queue_section_fits(struct st_str task_state, const char *section_state);
 
@@ -205,5 +210,20 @@ bool st_queue_section_fits(struct st_str task_state, const char *section_state);
 enum st_code st_queue_file_restore(const struct st_queue_file *f, const struct st_queue_file *base,
                                    const struct st_queue_file *latest, struct st_buf *out,
                                    size_t *count);
+
+/* --- patching (queue_file_patch.c) ------------------------------------------------------------ */
+
+/* What is known about a version, and about the time since it was made. */
+struct st_queue_changes {
+    const struct st_map
+        *tasks; /* the numbers of those that have changed or are claimed; no title has changed */
+    uint64_t version;
+    bool has_state_sections; /* so a task with another line may have to move */
+};
+
+/* Makes the version after `kept` in *out. False: st_queue_file_write() has to do that. If the queue has more
+ * tasks than it lists, only that function adds the next ones. */
+bool st_queue_file_patch(const struct st_view_source *src, const struct st_rendering *kept,
+                         struct st_queue_changes changes, struct st_rendering *out);
 
 #endif

@@ -274,6 +274,11 @@ enum st_code st_queue_file_read(struct st_str text, struct st_queue_file *out)
     return read_file(text, WITH_MEANING, out);
 }
 
+enum st_code st_queue_file_read_layout(struct st_str text, struct st_queue_file *out)
+{
+    return read_file(text, LAYOUT_ONLY, out);
+}
+
 const char *st_queue_file_box(const struct st_queue_file *f, const struct st_file_task *task)
 {
     struct st_str text = f->lines[task->line].read->text;

@@ -160,25 +160,35 @@ static void send(struct file_writing *w, struct placed_task *task, size_t target
     arrivals->last = number;
 }
 
+bool st_queue_file_add_task(struct st_view_call *c, struct st_str number, struct st_rendering *out,
+                            struct st_queue_task *task)
+{
+    size_t dot_count = out->dot_count;
+    if (!st_queue_task_read(c, st_queue_entity(c, number), out, task)) {
+        out->dot_count = dot_count;
+        return false;
+    }
+
+    struct st_task_line *line = &task->line;
+    if (st_str_equal(line->key, line->seq) || st_str_equal(line->key, st_word_label(line->title)))
+        line->key = ST_STR(""); /* the line says it already */
+    st_task_line_add(&out->text, line);
+    st_rendering_end_line(out);
+    return true;
+}
+
 /* Renders a task's line, and returns its state. "": there is no such task. */
 static struct st_str render_line(struct file_writing *w, struct st_str number,
                                  struct placed_task *out)
 {
     struct st_view_call *c = &w->call;
     struct st_queue_task task;
-    size_t dot_count = w->out->dot_count, start = w->out->text.n;
-    if (!st_queue_task_read(c, st_queue_entity(c, number), w->out, &task)) {
-        w->out->dot_count = dot_count;
+    if (!st_queue_file_add_task(c, number, w->out, &task))
         return ST_STR("");
-    }
 
-    struct st_task_line *line = &task.line;
-    if (st_str_equal(line->key, line->seq) || st_str_equal(line->key, st_word_label(line->title)))
-        line->key = ST_STR(""); /* the line says it already */
-    st_task_line_add(&w->out->text, line);
-    if (st_view_allocated(c, !w->out->text.failed))
-        out->line = st_view_keep(c, st_text_from(st_buf_str(&w->out->text), start));
-    st_rendering_end_line(w->out);
+    const struct st_task_line *line = &task.line;
+    if (st_view_allocated(c, !w->out->failed))
+        out->line = st_view_keep(c, st_rendering_line(w->out, w->out->line_count - 1));
     *st_map_at(&w->seen, SHOWN, line->seq) = true;
 
     bool is_claimed = line->claimed.n > 0 && line->state.n == 0;

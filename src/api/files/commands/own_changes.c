@@ -53,7 +53,7 @@ static void cut_block(const struct st_file_entry *e, struct st_buf *text)
 static void add_prose_of_queue(struct st_str text, struct st_buf *prose)
 {
     ST_AUTO(st_queue_file_release) struct st_queue_file file = {0};
-    if (st_queue_file_read(text, &file) != ST_OK) {
+    if (st_queue_file_read_layout(text, &file) != ST_OK) {
         prose->failed = true;
         return;
     }
@@ -106,7 +106,7 @@ static bool has_new_refused_line(strata *s, const struct st_file_entry *e, struc
     char key[ST_BLOCK_KEY_SIZE];
     st_view_key(&st_view_adopted_queue, e->view.subject, key);
     if (st_kept_load(s->files->kept, key, e->view.rendering, &version.kept) != ST_OK ||
-        st_queue_version_read(&version) != ST_OK)
+        st_queue_version_read_layout(&version) != ST_OK)
         return true;
 
     struct st_map old = {0};

@@ -137,6 +137,14 @@ static bool is_shared_whole(strata *s, const char *path)
     return st_view_find(e->view.name) == &st_view_adopted_queue && st_adopted_shares_layout(s, e);
 }
 
+/* The records have all of it, and judging a long queue takes longer than the rest of `done`. */
+static bool is_shared_queue(strata *s, const char *path)
+{
+    struct st_path_reach reach;
+    return st_files_entry(s, path)->kind == ST_ENTRY_VIEW && is_shared_whole(s, path) &&
+           st_path_reach(s, path, &reach) == STRATA_OK && reach.reach == ST_REACH_SHARED;
+}
+
 static int name_if_work(struct stranded_search *w, const char *git_root, const char *git_path)
 {
     const char *path = st_path_for_strata(w->s, git_root, git_path);
@@ -173,7 +181,7 @@ int st_stranded_work_each(strata *s, const char *task, st_stranded_work_visit *v
     ST_AUTO(stranded_search_release)
     struct stranded_search w = {.s = s, .visit = visit, .arg = arg};
     w.skipped = w.uncommitted = st_buf_new();
-    int code = st_uncommitted_each(s, note_uncommitted, &w);
+    int code = st_uncommitted_each_but(s, is_shared_queue, note_uncommitted, &w);
     if (code == STRATA_OK)
         code = strata_file_each(s, note_tracked, &w);
     if (code == STRATA_OK && w.tracks_directory) {

@@ -32,6 +32,7 @@ struct tree_survey {
     struct st_tree_state state;
     struct st_map left; /* the entries of ST_TREE_READY */
     struct st_file_list main_list;
+    bool (*is_left_out)(strata *s, const char *path); /* may be NULL */
 };
 
 static void survey_release(struct tree_survey *v)
@@ -288,6 +289,8 @@ static enum verdict judge(struct tree_survey *v, const struct st_git_change *cha
     const char *path = st_path_for_strata(v->s, v->tree.root, change->path);
     if (path == NULL || st_files_entry(v->s, path) == NULL)
         return IS_WORK;
+    if (v->is_left_out != NULL && v->is_left_out(v->s, path))
+        return IS_NO_WORK;
     if (is_surely_recorded(v->s, st_files_entry(v->s, path)))
         return judge_recorded(v, path);
     return judge_own_file(v, change, path);
@@ -339,8 +342,14 @@ static int record_edits_and_read_changes(struct tree_survey *v)
 int st_uncommitted_each(strata *s, int (*visit)(void *arg, const struct st_uncommitted *file),
                         void *arg)
 {
+    return st_uncommitted_each_but(s, NULL, visit, arg);
+}
+
+int st_uncommitted_each_but(strata *s, bool (*is_left_out)(strata *s, const char *path),
+                            int (*visit)(void *arg, const struct st_uncommitted *file), void *arg)
+{
     ST_ENTER(s);
-    ST_AUTO(survey_release) struct tree_survey v = {.s = s};
+    ST_AUTO(survey_release) struct tree_survey v = {.s = s, .is_left_out = is_left_out};
     if (s->dir == NULL || !st_git_tree_open(s->dir, &v.tree))
         return STRATA_OK;
 

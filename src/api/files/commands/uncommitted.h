@@ -8,7 +8,11 @@
 #define ST_UNCOMMITTED_H
 
 #include "api/files/list/worktree.h"
+#include "api/internal/uncommitted_work.h"
 
+/* As st_uncommitted_each(), but it does not even judge some of the views and tracked files. */
+int st_uncommitted_each_but(strata *s, bool (*is_left_out)(strata *s, const char *path),
+                            int (*visit)(void *arg, const struct st_uncommitted *file), void *arg);
 /* Appends "a.c, b.c and 3 more", or nothing. Files whose text is recorded do not count. */
 int st_uncommitted_names(strata *s, struct st_buf *names);
 /* Fails if st_ignored_sources() finds any, unless it has done so before in this worktree. */

@@ -10,6 +10,7 @@
 #include "api/files/git/directory_questions.h"
 #include "api/files/rules/new_folders.h"
 #include "api/files/views/adopted_hidden_edits.h"
+#include "api/files/views/adopted_patch.h"
 #include "api/files/views/adopted_replay.h"
 #include "api/files/views/adopted_tasks.h"
 #include "api/files/views/adopted_version.h"
@@ -368,22 +369,45 @@ static int name_next(struct st_queue_update *u, struct st_str text)
     return next->text->failed ? st_lib_no_memory(u->s) : STRATA_OK;
 }
 
-static int update_unedited(struct st_queue_update *u, struct st_str in_file, bool forced)
+static bool has_same_dots(const struct st_rendering *a, const struct st_rendering *b)
+{
+    size_t size = a->dot_count * sizeof *a->dots;
+    return a->dot_count == b->dot_count && (size == 0 || memcmp(a->dots, b->dots, size) == 0);
+}
+
+static int write_whole(struct st_queue_update *u)
 {
     struct st_str text;
-    bool is_in_file = st_str_equal(in_file, st_buf_str(&u->saved));
     int code = memory_code(u->s, st_queue_version_read_layout(&u->latest));
-    if (code == STRATA_OK)
-        code = st_adopted_write_unedited(u, &text);
+    return code == STRATA_OK ? st_adopted_write_unedited(u, &text) : code;
+}
+
+static int update_unedited(struct st_queue_update *u, struct st_str in_file, bool forced)
+{
+    bool is_in_file = st_str_equal(in_file, st_buf_str(&u->saved));
+    bool is_patched;
+    int code = st_adopted_patch(u, !forced && !u->next->follows_restore, &is_patched);
+    if (code == STRATA_OK && !is_patched)
+        code = write_whole(u);
     if (code != STRATA_OK)
         return code;
 
-    bool stays = (u->e->view.committed && !forced) || st_adopted_is_same_text(text, u->latest.text);
-    if (is_in_file && stays)
+    struct st_str text = st_queue_version_text(u->next->version);
+    bool is_same = st_adopted_is_same_text(text, u->latest.text);
+    if (is_in_file && is_same && has_same_dots(u->next->version, &u->latest.kept)) {
+        u->shown.version--;
+        st_adopted_patch_note(u, u->e->view.rendering);
+    }
+    if (is_in_file && (is_same || (u->e->view.committed && !forced)))
         return STRATA_OK;
 
-    code = st_adopted_report_hidden_edits(u);
-    return code == STRATA_OK ? name_next(u, text) : code;
+    /* A patch takes no line out. */
+    code = is_patched ? STRATA_OK : st_adopted_report_hidden_edits(u);
+    if (code == STRATA_OK)
+        code = name_next(u, text);
+    if (code == STRATA_OK)
+        st_adopted_patch_note(u, u->next->name);
+    return code;
 }
 
 static bool has_zeros(struct st_str text)

@@ -34,6 +34,11 @@ static int write_version(struct st_queue_update *u, struct st_queue_file *f, boo
     if (u->file.version > version)
         version = u->file.version;
 
+    u->shown.version = version + 1;
+    u->shown.has_state_sections = false;
+    for (size_t i = 0; i < f->section_count; i++)
+        u->shown.has_state_sections |= f->sections[i].names_state;
+
     int code = st_view_begin(u->s, &st_view_adopted_queue);
     if (code != STRATA_OK)
         return code;

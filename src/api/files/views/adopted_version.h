@@ -6,6 +6,13 @@
 #include "api/files/views/adopted_queue.h"
 #include "engine/markdown/queue_file.h"
 
+/* What a version that is being made shows. See adopted_patch.h. */
+struct st_queue_shown {
+    uint64_t history, cursor; /* it has all events up to this one */
+    uint64_t version;
+    bool has_state_sections;
+};
+
 struct st_queue_update {
     strata *s;
     struct st_file_entry *e;
@@ -18,6 +25,7 @@ struct st_queue_update {
     struct st_queue_version *base; /* one of these two; an empty one if it is unknown */
     const char *base_name;         /* "": it is unknown */
     bool edited;
+    struct st_queue_shown shown;
     struct st_view_call call; /* has the numbers of the file's tasks */
 };
 

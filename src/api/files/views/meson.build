@@ -6,6 +6,7 @@ library_sources += files(
   'adopted_line_keys.c',
   'adopted_merge.c',
   'adopted_pairing.c',
+  'adopted_patch.c',
   'adopted_pull.c',
   'adopted_queue.c',
   'adopted_replay.c',

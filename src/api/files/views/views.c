@@ -43,6 +43,7 @@ struct job {
     struct st_buf next;        /* what the step writes */
     strata_adoption *adoption; /* for the first step of an adopted file; else NULL */
     bool follows_restore;      /* the file is read for the first time since then */
+    bool is_screened;          /* `text` is as an earlier update has read or written it */
     bool is_unreadable;        /* `text` was refused for its encoding */
 };
 
@@ -413,6 +414,11 @@ static int screen(struct job *j)
     struct st_str text = st_buf_str(&j->text), file = st_buf_str(&j->file);
     decode(j);
     j->is_unreadable = j->form.bad_line != 0 && !has_run_of_zeros(text);
+    bool needs_screen = !j->is_screened;
+    j->is_screened = false;
+    if (!needs_screen && !j->is_unreadable)
+        return STRATA_OK;
+
     int refusal = j->is_unreadable ? refuse_unreadable(j) : st_view_screen(j->s, j->e, j->utf8);
     if (refusal == STRATA_OK || st_str_equal(text, file))
         return refusal;
@@ -473,6 +479,7 @@ static int update_file(struct job *j)
     /* Times cannot prove this within one clock tick of a write, and so never right after our own. */
     bool unchanged =
         !j->missing && j->e->looked_ns != 0 && st_checksum(j->file.p, j->file.n) == j->e->content;
+    j->is_screened = unchanged && j->e->problem == ST_PROBLEM_NONE;
     j->follows_restore = j->e->content == ST_CONTENT_RESTORED;
     if (!j->missing)
         st_files_looked(j->s, j->e, &stamp, st_buf_str(&j->file));
