@@ -604,7 +604,8 @@ static int send_outcomes(struct round *r)
 
     st_sync_unlock(&r->y);
     s->is_syncing = false;
-    (void)st_task_reports_decide(s);
+    if (st_lib_reaches(s) == STRATA_OK || st_lib_confirm(s) == STRATA_OK)
+        (void)st_task_reports_decide(s);
     s->is_syncing = true;
     return st_sync_lock(&r->y) == ST_OK ? STRATA_OK : sync_fault(r);
 }

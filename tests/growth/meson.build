@@ -32,3 +32,6 @@ test('growth-plans', bats, args: files('plans.bats'), depends: strata_counted,
   env: cli_env + in_memory + {'STRATA': strata_counted.full_path()}, timeout: 600)
 test('growth-rewrites', bats, args: files('rewrites.bats'), depends: strata, env: cli_env + in_memory, timeout: 600)
 test('growth-merges', bats, args: files('merges.bats'), depends: strata, env: cli_env + in_memory, timeout: 600)
+test('growth-saves', bats, args: files('saves.bats'), depends: strata, env: cli_env + in_memory, timeout: 600)
+test('growth-long-files', bats, args: files('long_files.bats'), depends: [strata, strata_counted],
+  env: cli_env + in_memory + {'STRATA_COUNTED': strata_counted.full_path()}, timeout: 600)

@@ -189,3 +189,56 @@ answer() { # answer FOLDER NAME: of the first item
     both_read notes.md '- train' '- dentist on Monday'
     nobody_asks
 }
+
+hook_starts() { # hook_starts GIT ARGUMENT...: how often the hooks start `strata hook git-fetch`
+    : >starts
+    git "$@" -q
+    grep -c git-fetch starts || true
+}
+
+count_hook_starts() {
+    put fakes/counting '#!/bin/sh' "echo \"\$*\" >>'$TOP/starts'" "exec '$STRATA' \"\$@\""
+    chmod +x fakes/counting
+    sed -i "s|^strata=.*|strata='$TOP/fakes/counting'|" a/.git/hooks/reference-transaction
+}
+
+@test "a fetch starts Strata once at most, however many branches it brings" {
+    share_notes
+    count_hook_starts
+    seq -f 'create refs/heads/new-%g main' 20 | git -C hub update-ref --stdin
+    same "$(hook_starts -C a fetch)" 0
+
+    web_appends '- rent'
+    seq -f 'update refs/heads/new-%g main' 20 | git -C hub update-ref --stdin
+    same "$(hook_starts -C a fetch)" 1
+
+    seq -f 'create refs/heads/more-%g main' 20 | git -C hub update-ref --stdin
+    same "$(hook_starts -C a pull)" 1
+}
+
+@test "a push does not start Strata again for the remote branch that it moves" {
+    share_notes
+    count_hook_starts
+    echo '- rent' >>a/notes.md
+    commit a
+    same "$(hook_starts -C a push)" 0
+}
+
+@test "a fetch records the edits also if an earlier Git has had its process id" {
+    [ -d /proc/self ] || skip "needs /proc"
+    share_notes
+    count_hook_starts
+    web_appends '- rent'
+    # shellcheck disable=SC2016
+    sh -c 'echo $$ >"$0"; touch -d "1 minute ago" "$0"; exec git -C a fetch -q' a/.git/strata-hooks-served
+    same "$(cat starts)" "hook git-fetch"
+}
+
+@test "any command replaces the hooks of another release" {
+    share_notes
+    cp a/.git/hooks/reference-transaction current
+    sed -i /served/d a/.git/hooks/reference-transaction
+    rm a/.git/strata-hooks-scripts
+    strata -C a status
+    diff -u current a/.git/hooks/reference-transaction
+}
