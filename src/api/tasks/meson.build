@@ -31,6 +31,7 @@ library_sources += files(
   'task_questions.c',
   'task_read.c',
   'task_reopen.c',
+  'task_report_rounds.c',
   'task_reports.c',
   'task_review.c',
   'task_rules.c',

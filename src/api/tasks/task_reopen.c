@@ -33,6 +33,10 @@ int st_task_follow_reopening(strata *s, const char *entity, bool *opened)
         return code;
     code = st_claims_reopen_at(s, entity, c.token);
     *opened = code == STRATA_OK;
+
+    /* The entry has yet to be sent, and mirroring may need others that cannot wait. */
+    if (st_git_ledger_gathered_size(s->ledger) > 0)
+        return code;
     return code == STRATA_OK || code == STRATA_CONFLICT ? st_task_accepted(s) : code;
 }
 

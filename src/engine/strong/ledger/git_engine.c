@@ -286,15 +286,14 @@ enum st_code st_git_ledger_refresh(struct st_ledger *s, uint64_t age_ms)
     return refresh(git_of(s->order), age_ms);
 }
 
-void st_git_ledger_gather(struct st_ledger *s)
+void st_git_ledger_gather(struct st_ledger *s, bool is_on)
 {
-    ST_ASSERT(!s->is_gathering);
-    s->is_gathering = true;
+    s->is_gathering = is_on;
 }
 
 size_t st_git_ledger_gathered_size(const struct st_ledger *s)
 {
-    return s->gathered.n;
+    return s->is_gathering ? s->gathered.n : 0;
 }
 
 enum st_code st_git_ledger_send_gathered(struct st_ledger *s,
@@ -302,9 +301,9 @@ enum st_code st_git_ledger_send_gathered(struct st_ledger *s,
                                                                const struct st_ledger_event *e),
                                          void *arg)
 {
+    ST_ASSERT(!s->is_gathering);
     ST_AUTO(st_buf_release) struct st_buf lines = s->gathered;
     st_buf_init(&s->gathered, lines.alloc);
-    s->is_gathering = false;
     if (lines.failed)
         return st_fail(s->fault, ST_NO_MEMORY, "out of memory");
 

@@ -124,10 +124,10 @@ enum st_code st_git_ledger_refresh(struct st_ledger *s, uint64_t age_ms);
  * that this machine is present. With `wait_ms` 0, it waits as long as an entry does. */
 enum st_code st_git_ledger_exchange(struct st_ledger *s, bool always_pushes, uint64_t wait_ms);
 
-/* Until st_git_ledger_send_gathered(), the handle only collects its entries, and each command gets ST_VERDICT_SAME.
- * They get no receipts, so an entry must end each lease that it takes. */
-void st_git_ledger_gather(struct st_ledger *s);
-/* The size of the collected entries. Bytes; 0 if the handle does not gather. */
+/* While this is on, the handle only collects its entries, and each command gets ST_VERDICT_SAME. They get no
+ * receipts, so an entry must end each lease that it takes. */
+void st_git_ledger_gather(struct st_ledger *s, bool is_on);
+/* The size of the collected entries. Bytes; 0 while it is off. */
 size_t st_git_ledger_gathered_size(const struct st_ledger *s);
 /* Orders all of them with one push, or none. Then it visits their commands, as st_ledger_events() does. */
 enum st_code st_git_ledger_send_gathered(struct st_ledger *s,
