@@ -219,7 +219,7 @@ static int find_versions(void *arg, const struct st_shared_file *file)
         if (versions.list[i].origin.time_ms > order_ms)
             order_ms = versions.list[i].origin.time_ms;
         search->found[search->count + i] =
-            (struct file_version){path, versions.list[i], search->count + i, order_ms};
+            (struct file_version){path, versions.list[i], search->count + i, .order_ms = order_ms};
     }
     search->count += versions.count;
     return code;
@@ -268,7 +268,7 @@ static int read_plain_edits(struct change_search *search, size_t count)
 
     int code = STRATA_OK;
     for (size_t at = 0; at < search->count && code == STRATA_OK;) {
-        struct file_reading r = {search, {list}, by_index + at};
+        struct file_reading r = {search, {.list = list}, by_index + at};
         for (; by_index[at] != NULL && by_index[at]->path == r.found[0]->path; at++)
             list[r.versions.count++] = by_index[at]->version;
 

@@ -205,6 +205,7 @@ int st_task_reports_decide(strata *s)
         return STRATA_OK;
     }
 
+    st_point(&s->log, "report.read");
     ST_AUTO(st_fd_close) __attribute__((unused)) int lock = st_task_reports_lock(s, s->log.wait_ms);
     code = is_slow ? decide_together(s) : decide_each(s);
     return code == STRATA_OK ? strata_flush(s) : code;

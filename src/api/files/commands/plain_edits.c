@@ -11,7 +11,7 @@
 #include "api/internal/file_history.h"
 
 /* These say nothing about the texts. */
-#define PLAIN_FLAGS (ST_SAVE_WHOLE | ST_SAVE_TYPED | ST_SAVE_APPENDED)
+#define PLAIN_FLAGS ((unsigned)(ST_SAVE_WHOLE | ST_SAVE_TYPED | ST_SAVE_APPENDED))
 
 struct edit_walk {
     struct st_saves saves;
