@@ -189,10 +189,12 @@ bool st_task_reports_wait(strata *s)
 
 int st_task_reports_decide(strata *s)
 {
-    if (!st_task_reports_wait(s))
-        return STRATA_OK;
+    char first[ST_NUMBERED_SIZE + 1] = "";
+    int code = next_reported(s, first);
+    if (code != STRATA_OK || first[0] == '\0')
+        return code;
 
-    int code = st_task_mirror_all(s); /* brings the counts of retries up to date */
+    code = st_task_mirror_all(s); /* brings the counts of retries up to date */
     if (code != STRATA_OK || !st_ledger_here(s->ledger))
         return code;
 
