@@ -40,6 +40,7 @@ command_tests += {'share-mishaps': files('share_mishaps.bats')}
 command_tests += {'share-service': files('share_service.bats')}
 command_tests += {'share-slow-line': files('share_slow_line.bats')}
 command_tests += {'holds': files('holds.bats')}
+command_tests += {'file-metadata': files('file_metadata.bats')}
 command_tests += {'owner-only': files('owner_only.bats')}
 tests_in_memory += ['owner-only']
 command_tests += {'private-copies': files('private_copies.bats')}
@@ -58,6 +59,8 @@ test('queue-pulls', files('queue_pulls.py'), env: cli_env + in_memory, depends: 
 foreach view : ['queue', 'facts']
   test('versions-' + view, files('queue_versions.py'), args: view, env: cli_env, depends: strata, timeout: 300)
 endforeach
+command_tests += {'adopt-entries': files('adopt_entries.bats')}
+test('adoption-properties', files('adoption_properties.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
 command_tests += {'adopt-restored': files('adopt_restored.bats')}
 test('concurrent-saves', files('concurrent_saves.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
 test('privacy-properties', files('privacy_properties.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
