@@ -11,7 +11,7 @@
 
 /* The most reports that one call decides, one by one. */
 #define REPORTS_MAX 64
-/* No report joins a push of this size, which about 3,000 ticks have. Some hosts accept little more. Bytes. */
+/* No report joins a push of this size, which a few thousand ticks have. Some hosts accept little more. Bytes. */
 #define GATHERED_SIZE_MAX ((size_t)1024 * 1024)
 
 /* Moves `entity` on to the next task with a report, or makes it "". */
