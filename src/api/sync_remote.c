@@ -11,6 +11,7 @@
 #include "api/replicas/replicas.h"
 #include "api/storage/redact.h"
 #include "api/storage/retired_replicas.h"
+#include "api/tasks/tasks.h"
 #include "api/workspace.h"
 #include "base/git/git_maintenance.h"
 #include "base/git/git_refusal.h"
@@ -593,6 +594,22 @@ static bool run_before_receiving(struct round *r)
     return st_sync_lock(&r->y) == ST_OK;
 }
 
+/* If the saved outcomes go first, the sync's own push has their records too. They may need a sync of their own,
+ * so the lock goes meanwhile. A failure is left to the attempt that follows the sync. */
+static int send_outcomes(struct round *r)
+{
+    strata *s = r->s;
+    if (r->o->take_only || r->for_ledger->error.code != STRATA_OK || !st_task_reports_wait(s))
+        return STRATA_OK;
+
+    st_sync_unlock(&r->y);
+    s->is_syncing = false;
+    if (st_lib_reaches(s) == STRATA_OK || st_lib_confirm(s) == STRATA_OK)
+        (void)st_task_reports_decide(s);
+    s->is_syncing = true;
+    return st_sync_lock(&r->y) == ST_OK ? STRATA_OK : sync_fault(r);
+}
+
 /* Sets *again if another process changed the remote meanwhile. */
 static int exchange(struct round *r, bool *again)
 {
@@ -609,8 +626,10 @@ static int exchange(struct round *r, bool *again)
         ST_TRACE("sync: skips %s, which cannot be used", r->y.refusals[i].ref);
 
     int code = receive(r);
-    if (code == STRATA_OK && r->y.has_fetched && shares_requests(r))
+    if (code == STRATA_OK && r->y.has_fetched && shares_requests(r)) {
         (void)run_ledger_step(r, take_fetched_entries);
+        code = send_outcomes(r);
+    }
     if (code == STRATA_OK && ST_HAS(r->o, retire) && r->o->retire != NULL)
         code = st_lib_copy_retire(r->s, &r->y, r->o->retire);
 
@@ -769,7 +788,8 @@ int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_resul
         st_git_maintain_if_due(repository, s->log.dir);
 
     bool is_whole = r.has_collected && !options->take_only && !s->is_nested;
-    if (is_whole && code == STRATA_OK && ledger->error.code == STRATA_OK)
+    bool is_before_push = ST_HAS(options, if_written) && options->if_written;
+    if (is_whole && !is_before_push && code == STRATA_OK && ledger->error.code == STRATA_OK)
         st_replicas_note_lagging(s);
     st_clock_note_disagreement(s);
 

@@ -8,7 +8,7 @@
  * With a slow ledger, the background process usually decides, and nobody watches. So a refused
  * report becomes a message to its author, and a pending item.
  */
-#include "api/tasks/tasks.h"
+#include "api/tasks/task_reports.h"
 
 #include "api/internal/saved_outcomes.h"
 #include "engine/core/agent_address.h"
@@ -133,9 +133,6 @@ int st_task_report(strata *s, const struct st_claim_end *end)
 
 /* Of the message about a refusal. */
 #define SENDER "strata"
-
-/* The most reports that one call decides. */
-#define REPORTS_MAX 64
 
 /* Checks that the decided report is still the stored one. A newer report must stay. */
 static int check_decided(strata *s, void *arg)
@@ -265,13 +262,13 @@ static int report_end(strata *s, struct report *x, const char *refusal)
                           .ops = ops,
                           .op_count = count,
                           .new_count = ops[0].new_entity};
-    int code = st_lib_append(s, &r, check_decided, x, 0);
+    int code = st_lib_append(s, &r, check_decided, x, STRATA_NO_FLUSH);
     return code == STRATA_EXISTS ? STRATA_OK : code; /* another process has decided, too */
 }
 
 /* The ledger's refusal speaks of the claim as it is now. The author reads it later, and needs to know
  * what has happened to the task. */
-static int explain_lost_claim(strata *s, const struct st_claim_end *end)
+int st_report_explain_lost_claim(strata *s, const struct st_claim_end *end)
 {
     const char *id = end->name + 1;
     struct st_claim claim;
@@ -298,24 +295,6 @@ static int submit(strata *s, const struct st_claim_end *end)
     return end->token != 0 ? st_claims_finish(s, end) : report_unclaimed(s, end);
 }
 
-static int submit_to_remote(strata *s, const struct st_claim_end *end, const char *text)
-{
-    int code = st_task_check_saved_end(s, end);
-    if (code == STRATA_OK)
-        code = st_lib_begin(s);
-    if (code != STRATA_OK)
-        return code;
-
-    /* While this process waited for the remote, another may have decided the report and reopened the task. */
-    code = check_decided(s, &(struct report){.entity = end->name, .text = st_str_of(text)});
-    st_lib_end(s);
-    if (code != STRATA_OK)
-        return code == STRATA_EXISTS ? STRATA_OK : code;
-
-    code = submit(s, end);
-    return code == STRATA_CONFLICT ? explain_lost_claim(s, end) : code;
-}
-
 /* The push may have brought a cancellation. If that stands, the ledger's "yes" is of no use. */
 static int refuse_if_cancelled(strata *s, const char *entity)
 {
@@ -325,24 +304,6 @@ static int refuse_if_cancelled(strata *s, const char *entity)
         code = st_task_as_logged(s, entity, &now);
     if (code == STRATA_OK && st_task_is(&now.t, ST_TASK_CANCELLED))
         return st_task_over(s, &now.t);
-    return code;
-}
-
-static int decide(strata *s, const char *entity, const char *text, bool last)
-{
-    char agent[ST_AGENT_SIZE_MAX + 1] = "";
-    struct st_claim_end end = {.name = entity};
-    if (!report_parse(text, last, &end, agent))
-        return st_lib_fail(
-            s, ST_CONFLICT,
-            "the outcome that another replica reported for this task cannot be read");
-    struct st_acting reporter = st_act_as(s, agent);
-    int code = st_lib_is_slow(s) ? submit_to_remote(s, &end, text) : submit(s, &end);
-    if (code == STRATA_CONFLICT && is_kept(s, &end))
-        code = STRATA_OK;
-    st_acting_end(&reporter);
-    if (code == STRATA_OK && st_lib_is_slow(s))
-        code = refuse_if_cancelled(s, entity);
     return code;
 }
 
@@ -358,7 +319,8 @@ static bool is_for_another(strata *s, const char *entity)
            s->log.env->wall_ms(s->log.env->ctx) < a.items[a.shown].time.ms + ST_RECORDS_OVERDUE_MS;
 }
 
-static int decide_one(strata *s, const char *entity)
+int st_report_decision_read(strata *s, const char *entity, struct st_arena *arena,
+                            struct st_report_decision *out)
 {
     struct st_str v;
     uint64_t retried;
@@ -373,48 +335,47 @@ static int decide_one(strata *s, const char *entity)
         code = st_task_code(s, st_task_rules(s, entity, &rules));
     if (code == STRATA_OK)
         code = reported(s, entity, &v);
-    char *text = code == STRATA_OK ? strndup(v.p, v.n) : NULL;
-    st_lib_end(s);
-    if (text == NULL)
-        return code != STRATA_OK
-                   ? code
-                   : st_lib_fail(s, ST_NO_MEMORY,
-                                 "out of memory while reading a task's reported outcome");
-    struct report x = {.entity = entity, .text = st_str_of(text)};
-    if (text[0] != '\0') {
-        st_point(&s->log, "report.read");
-        code = decide(s, entity, text, st_task_last_attempt(&rules, retried));
-        if (code == STRATA_OK || code == STRATA_CONFLICT) {
-            char refusal[sizeof s->error.message];
-            snprintf(refusal, sizeof refusal, "%s", s->error.message);
-            code = report_end(s, &x, code == STRATA_OK ? NULL : refusal);
-        }
+    if (code != STRATA_OK || v.n == 0) {
+        st_lib_end(s);
+        return code;
     }
-    free(text);
+
+    out->entity = out->end.name = st_arena_text(arena, st_str_of(entity));
+    out->text = st_arena_text(arena, v);
+    st_lib_end(s);
+    if (out->entity == NULL || out->text == NULL)
+        return st_lib_no_memory(s);
+    out->is_readable =
+        report_parse(out->text, st_task_last_attempt(&rules, retried), &out->end, out->agent);
+    return STRATA_OK;
+}
+
+int st_report_decision_submit(strata *s, const struct st_report_decision *d)
+{
+    if (!d->is_readable)
+        return st_lib_fail(
+            s, ST_CONFLICT,
+            "the outcome that another replica reported for this task cannot be read");
+
+    struct st_acting reporter = st_act_as(s, d->agent);
+    int code = st_lib_is_slow(s) ? st_task_check_saved_end(s, &d->end) : STRATA_OK;
+    if (code == STRATA_OK)
+        code = submit(s, &d->end);
+    st_acting_end(&reporter);
     return code;
 }
 
-int st_task_reports_decide(strata *s)
+int st_report_decision_end(strata *s, const struct st_report_decision *d, int code)
 {
-    char entity[ST_NUMBERED_SIZE + 1] = "";
-    int code = STRATA_OK;
-    for (int i = 0; i < REPORTS_MAX && code == STRATA_OK; i++) {
-        code = st_lib_begin(s);
-        if (code != STRATA_OK)
-            return code;
-        enum st_code got = st_task_list_next(s, st_buf_add_str, "qw", entity);
-        st_lib_end(s);
-        if (got != ST_OK)
-            return got == ST_NOT_FOUND ? STRATA_OK : st_lib_index_fault(s, got);
-        if (i == 0)
-            code = st_task_mirror_all(s); /* brings the counts of retries up to date */
-        if (code != STRATA_OK || !st_ledger_here(s->ledger))
-            return code;
-        if (st_ledger_reach(s->ledger) != ST_OK) {
-            (void)st_lib_leave_upkeep(s);
-            return STRATA_OK;
-        }
-        code = decide_one(s, entity);
-    }
-    return code;
+    if (code == STRATA_CONFLICT && d->is_readable && is_kept(s, &d->end))
+        code = STRATA_OK;
+    if (code == STRATA_OK && st_lib_is_slow(s))
+        code = refuse_if_cancelled(s, d->entity);
+    if (code != STRATA_OK && code != STRATA_CONFLICT)
+        return code;
+
+    char refusal[sizeof s->error.message];
+    snprintf(refusal, sizeof refusal, "%s", s->error.message);
+    struct report x = {.entity = d->entity, .text = st_str_of(d->text)};
+    return report_end(s, &x, code == STRATA_OK ? NULL : refusal);
 }
