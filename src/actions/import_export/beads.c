@@ -55,19 +55,41 @@ static bool has_flag(const json_t *issue, const char *name)
     return json_is_true(flag) || json_integer_value(flag) != 0;
 }
 
+/* A kind without a flag is a type of issue. */
+static const struct record_kind {
+    const char *word, *flag;
+} record_kinds[] = {
+    {"agent"},
+    {"gate"},
+    {"merge-request"},
+    {"message"},
+    {"molecule"},
+    {"rig"},
+    {"role"},
+    {"ephemeral", "ephemeral"},
+    {"ephemeral", "wisp"},
+    {"template", "is_template"},
+    {"pinned", "pinned"},
+    {0},
+};
+
 const char *beads_kind_of_record(const json_t *issue)
 {
-    static const char *const types[] = {"agent",    "gate", "merge-request", "message",
-                                        "molecule", "rig",  "role"};
-    for (size_t i = 0; i < sizeof types / sizeof *types; i++)
-        if (strcmp(out_json_get(issue, "issue_type"), types[i]) == 0)
-            return types[i];
+    for (const struct record_kind *kind = record_kinds; kind->word != NULL; kind++) {
+        bool fits = kind->flag != NULL ? has_flag(issue, kind->flag)
+                                       : out_json_has(issue, "issue_type", kind->word);
+        if (fits)
+            return kind->word;
+    }
+    return NULL;
+}
 
-    if (has_flag(issue, "ephemeral") || has_flag(issue, "wisp"))
-        return "ephemeral";
-    if (has_flag(issue, "is_template"))
-        return "template";
-    return has_flag(issue, "pinned") ? "pinned" : NULL;
+bool beads_is_kind_of_record(const char *word)
+{
+    for (const struct record_kind *kind = record_kinds; kind->word != NULL; kind++)
+        if (strcmp(word, kind->word) == 0)
+            return true;
+    return false;
 }
 
 void beads_keep_rest(struct import *im, const json_t *rest, strata_task_item *item)

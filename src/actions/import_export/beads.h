@@ -34,6 +34,7 @@ const char *beads_status_for(const char *state);
 const char *beads_state_of(const json_t *issue, bool is_group);
 /* A word such as "gate" if `bd ready` never lists such an issue; otherwise NULL. Static. */
 const char *beads_kind_of_record(const json_t *issue);
+bool beads_is_kind_of_record(const char *word);
 /* Gives the item a copy of its rest, which the import owns. */
 void beads_keep_rest(struct import *im, const json_t *rest, strata_task_item *item);
 /* A day, or a time with or without a zone. *strict: it follows RFC 3339, so beads reads it. */

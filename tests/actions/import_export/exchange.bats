@@ -54,6 +54,20 @@ comes_back() {
     same "$(ready)" "footer message release"
 }
 
+@test "records that are no work need no operator, but a hold does" {
+    for kind in agent gate merge-request message molecule rig role; do
+        issue "$kind" "issue_type: \"$kind\""
+    done
+    for flag in ephemeral is_template pinned; do
+        issue "$flag" "$flag: true"
+    done
+    issue shelved 'status: "deferred"'
+    strata import in
+
+    same "$(strata pending --json | jq -c '[.data.total, .data.stalled.tasks[].seq]')" "[0,11]"
+    same "$(strata report --json | jq -c '[.data.causes[] | [.cause, .count, .needs_you]]')" '[["on_hold",1,true],["no_work",10,false]]'
+}
+
 @test "a task waits for what is outside the export, until it is released" {
     issue login '' blocks external:api:login
     try 0 import in

@@ -1,6 +1,7 @@
 /* diagnosis.c - the causes that lie in a task itself; see diagnosis.h. */
 #include "actions/output/summaries/diagnosis_internal.h"
 
+#include "actions/import_export/beads.h"
 #include "actions/output/approvals.h"
 #include "actions/output/attempt_files.h"
 #include "actions/output/pause_output.h"
@@ -54,6 +55,7 @@ const struct task_cause_row task_causes[TASK_CAUSES] = {
     [TASK_NOT_ARRIVED] = {"not_arrived", "Waiting for a task of another replica", CAN_WAIT},
     [TASK_DUPLICATE] = {"duplicate", "Duplicates", CAN_WAIT},
     [TASK_RECURRING] = {"recurring", "Recurring", CAN_WAIT},
+    [TASK_NO_WORK] = {"no_work", "Imported records that are not work", CAN_WAIT},
 };
 
 enum task_cause diagnosis_cause(const json_t *diagnosis)
@@ -211,6 +213,11 @@ static json_t *of_failed(strata *s, const struct task_facts *t)
     return diagnosis;
 }
 
+bool task_facts_is_no_work(const struct task_facts *t)
+{
+    return t->stage == STRATA_STAGE_HELD && beads_is_kind_of_record(t->state.text);
+}
+
 static json_t *of_held(const struct task_facts *t)
 {
     if (t->is_undone) {
@@ -221,7 +228,11 @@ static json_t *of_held(const struct task_facts *t)
         return diagnosis;
     }
 
-    json_t *diagnosis = diagnosis_new(t, TASK_ON_HOLD, with_reason("it is on hold", t));
+    json_t *diagnosis = NULL;
+    if (task_facts_is_no_work(t))
+        diagnosis = diagnosis_new(t, TASK_NO_WORK, with_reason("it is a record, and not work", t));
+    else
+        diagnosis = diagnosis_new(t, TASK_ON_HOLD, with_reason("it is on hold", t));
     DIAGNOSIS_ADD_STEP(diagnosis, "let agents take it", "update", t->id, "--state", "open");
     if (!t->is_group)
         DIAGNOSIS_ADD_STEP(diagnosis, "if you have done it, and it has no code", "done", t->id,

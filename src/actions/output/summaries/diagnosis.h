@@ -48,6 +48,7 @@ enum task_cause {
     TASK_NOT_ARRIVED,
     TASK_DUPLICATE,
     TASK_RECURRING,
+    TASK_NO_WORK,
     TASK_CAUSES
 };
 
@@ -72,6 +73,8 @@ struct task_facts {
     bool has_saved_outcome; /* the same, and no agent has claimed it since */
 };
 struct task_facts task_facts_of(const strata_task *t);
+/* Whether an import has put it on hold as a record of something else, such as a message. */
+bool task_facts_is_no_work(const struct task_facts *t);
 
 struct task_facts_list {
     struct task_facts *tasks;

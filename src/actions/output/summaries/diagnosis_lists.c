@@ -55,6 +55,8 @@ static int collect_candidates(struct diagnoser *d, struct task_facts_list *list)
 /* Of the waiting tasks, only a group can need an operator without having a pending item. */
 static bool may_stall(const struct task_facts *t)
 {
+    if (task_facts_is_no_work(t))
+        return false;
     return t->stage != STRATA_STAGE_WAITING || t->is_group;
 }
 
