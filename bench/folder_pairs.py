@@ -99,11 +99,14 @@ class Tracked(Pair):
 
 
 class Shared(Tracked):
+    def share_words(self, replica: Path) -> list[str]:
+        return [self.program, "--quiet", "share", str(self.hub), "--yes", "--name", replica.name]
+
     def begin(self) -> None:
         run(self.top, "git", "init", "-q", "--bare", "hub")
         self.b.mkdir()
         for replica in (self.a, self.b):
-            as_person(replica, self.program, "--quiet", "share", str(self.hub), "--yes", "--name", replica.name)
+            as_person(replica, *self.share_words(replica))
 
 
 Kind = Callable[[Path, int], Pair]

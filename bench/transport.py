@@ -4,12 +4,9 @@
 The figures are processor time with all child processes, also those that outlive their command. Compared steps take
 turns, and the median counts.
 """
-import ctypes
 import multiprocessing
-import os
 import random
 import re
-import resource
 import statistics
 import subprocess
 import tempfile
@@ -21,11 +18,12 @@ from pathlib import Path
 from typing import NamedTuple
 
 from benchmark import Setting, argument_parser, as_person, print_table
+from costs import adopt_orphans, await_orphans, cost_ms
 from folder_pairs import Git, Kind, Pair, Shared, Tracked, Unison, begun, fresh_home, run, running
 
 PARSER = argument_parser()
 PARSER.add_argument("--beside", metavar="PROGRAM", type=Path, help="also measure this strata program, in the same turns")
-PARSER.add_argument("--only", action="append", choices=["edit", "services", "share", "json", "rewrites", "log", "lock"],
+PARSER.add_argument("--only", action="append", choices=["services", "json", "rewrites", "log", "lock"],
                     help="only these rows; can be repeated")
 ARGUMENTS = PARSER.parse_args()
 GIVEN = Setting(ARGUMENTS.build.resolve(), ARGUMENTS.small)
@@ -46,7 +44,6 @@ SAVE_INTERVAL_S = 2
 # A paced service may hold a change back for two minutes.
 DELAY_S_MAX = 200
 NOTE = "notes/0/0.md"
-PR_SET_CHILD_SUBREAPER = 36
 
 Step = Callable[[Pair], float]
 
@@ -77,27 +74,6 @@ class ProcessRow(NamedTuple):
 
 
 # --- measuring ---
-
-
-def adopt_orphans() -> None:
-    """So the ledger's background process becomes a child of this one, and its time counts."""
-    ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
-
-
-def children_ms() -> float:
-    """Waits for the orphans first."""
-    try:
-        while True:
-            os.wait()
-    except ChildProcessError:
-        usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return 1000 * (usage.ru_utime + usage.ru_stime)
-
-
-def cost_ms(step: Callable[[], object]) -> float:
-    before = children_ms()
-    step()
-    return children_ms() - before
 
 
 def process_count(where: Path, *words: str) -> int:
@@ -207,19 +183,12 @@ def lock_process_count(top: Path, program: str, ledger_on_remote: bool) -> float
 
     counts = []
     for _ in range(1 + LONG_TURNS):
-        children_ms()  # an earlier background process would serve this lock untraced
+        await_orphans()  # an earlier background process would serve this lock untraced
         counts.append(process_count(pair.a, program, "lock", "X", "--", "true"))
     return statistics.median(counts[1:])
 
 
 # --- rows ---
-
-
-def one_edit(top: Path) -> Iterator[Row]:
-    pairs = begin_all(top, FEW_NOTES, Git, Unison, *each_program(Tracked), *each_program(Shared))
-    git_ms, unison_ms, *strata_ms = medians(partial(append_ms, NOTE), pairs)
-    yield Row(f"one edit among {FEW_NOTES} notes, and two syncs", strata_ms[:len(PROGRAMS)], git_ms, unison_ms)
-    yield Row("the same after `share`", strata_ms[len(PROGRAMS):], git_ms, unison_ms)
 
 
 def services(top: Path) -> Iterator[Row]:
@@ -232,21 +201,6 @@ def services(top: Path) -> Iterator[Row]:
     git_ms, unison_ms = medians(partial(append_ms, NOTE), begin_all(top, FEW_NOTES, Git, Unison), SERIES)
     for watch, work in works.items():
         yield Row(work, [one.result() for one in series[watch]], git_ms, unison_ms)
-
-
-def first_share(top: Path) -> Iterator[Row]:
-    kinds: list[Kind] = [Git, Unison, *each_program(Tracked), *each_program(Shared)]
-    turns = []
-    for _ in range(LONG_TURNS):
-        pairs = [kind(Path(tempfile.mkdtemp(dir=top)), MANY_NOTES) for kind in kinds]
-        time.sleep(AGING_S)
-        turns.append([cost_ms(pair.begin) for pair in pairs])
-        for pair in pairs:
-            assert len(list(pair.b.glob("notes/*/*"))) == MANY_NOTES, "notes have not arrived"
-
-    git_ms, unison_ms, *strata_ms = (statistics.median(column) for column in zip(*turns))
-    yield Row(f"`track`, `sync` and join {MANY_NOTES:,} notes", strata_ms[:len(PROGRAMS)], git_ms, unison_ms)
-    yield Row("the same with `share`", strata_ms[len(PROGRAMS):], git_ms, unison_ms)
 
 
 def large_json(top: Path) -> Iterator[Row]:
@@ -297,13 +251,12 @@ def locks(top: Path) -> Iterator[Row | ProcessRow]:
 
 def main() -> None:
     adopt_orphans()
-    measures = {"edit": one_edit, "services": services, "share": first_share, "json": large_json,
-                "rewrites": many_rewrites, "log": large_log, "lock": locks}
+    measures = {"services": services, "json": large_json, "rewrites": many_rewrites, "log": large_log, "lock": locks}
     rows: list[Row | ProcessRow] = []
     for name in ARGUMENTS.only or measures:
         with fresh_home() as top:
             rows += measures[name](top)
-            children_ms()
+            await_orphans()
 
     versions = (subprocess.check_output([program, "--version"], text=True).splitlines()[0] for program in PROGRAMS[1:])
     headings = ["Work", "Strata", "Times Git", "Times Unison", "Times a small, new file"]
