@@ -49,9 +49,77 @@ struct timeline {
     char own[80];                   /* how the ids of this copy's records begin */
 };
 
+static bool is_wanted(const char *value, const char *wanted)
+{
+    return wanted == NULL || strcmp(value, wanted) == 0;
+}
+
 static bool has(const json_t *entry, const char *member, const char *wanted)
 {
-    return wanted == NULL || strcmp(out_json_get(entry, member), wanted) == 0;
+    return is_wanted(out_json_get(entry, member), wanted);
+}
+
+static bool is_within(const char *path, const char *directory)
+{
+    size_t n = strlen(directory);
+    return n == 0 || (strncmp(path, directory, n) == 0 && (path[n] == '\0' || path[n] == '/'));
+}
+
+static bool touches(const char *file, const char *wanted)
+{
+    return file[0] != '\0' && (is_within(file, wanted) || is_within(wanted, file) ||
+                               st_glob_match(st_str_of(file), st_str_of(wanted)));
+}
+
+/* --- a first selection ------------------------------------------------------------------------ */
+
+/* Putting an event into words costs more than reading it, and a filter rejects most events. So these
+ * functions rule out what fits() would reject for certain. */
+
+static bool may_be_by(const struct timeline *t, const strata_event *e)
+{
+    const char *by = t->q->by;
+    if (is_wanted(e->agent, by))
+        return true;
+
+    struct st_change_origin origin = st_change_origin(e->agent, e->replica, e->id, e->time_ms);
+    (void)snprintf(origin.writer, sizeof origin.writer, "%s", st_event_presumed_writer(e));
+    const char *user = st_git_user_of(&t->names.users, &origin);
+    return user != NULL && strcmp(user, by) == 0;
+}
+
+static bool event_may_fit(const struct timeline *t, const strata_event *e)
+{
+    const struct out_timeline_query *q = t->q;
+
+    /* The search ends where the task was added, so it needs that entry even if another filter rejects it. */
+    if (q->task != NULL)
+        return task_events_is(e) && strcmp(e->entity + 1, q->task) == 0;
+    if (q->key != NULL)
+        return false;
+
+    bool is_of_file = strata_entity_kind(e->entity) == STRATA_ENTITY_DOCUMENT;
+    if (q->file != NULL && !(is_of_file && touches(strchr(e->entity, ':') + 1, q->file)))
+        return false;
+
+    bool wants_tasks = is_wanted("task", q->kind) || is_wanted("message", q->kind);
+    if (q->kind != NULL && task_events_is(e) != wants_tasks)
+        return false;
+    return may_be_by(t, e);
+}
+
+static bool command_may_fit(const struct timeline *t, const strata_command *k)
+{
+    const struct out_timeline_query *q = t->q;
+    const char *task = k->key[0] == '#' ? k->key + 1 : k->key;
+    if (!is_wanted(task, q->task) && json_object_get(t->task_keys, k->key) == NULL)
+        return false;
+    if (q->file != NULL && !touches(k->key, q->file))
+        return false;
+
+    /* What happens by itself has no agent in its entry. */
+    bool fits_agent = is_wanted(k->agent, q->by) || is_wanted(k->person, q->by) || q->by[0] == '\0';
+    return fits_agent && is_wanted(k->key, q->key) && is_wanted(out_kind_of_command(k), q->kind);
 }
 
 /* --- reading a window ------------------------------------------------------------------------- */
@@ -104,6 +172,8 @@ static int visit_event(void *arg, const strata_event *e)
     int code = task_events_same(&t->task, e) ? STRATA_OK : end_task(t);
     if (code != STRATA_OK)
         return code;
+    if (!event_may_fit(t, e))
+        return push_event(t, e, json_null(), false);
     if (!task_events_is(e))
         return push_event(t, e, out_entry_of_event(e, &t->names), out_event_is_automatic(e));
 
@@ -143,22 +213,24 @@ static bool leads_to(const json_t *entry, const strata_command *k)
 
 static int visit_command(void *arg, const strata_command *k)
 {
-    struct source *from = arg;
+    struct timeline *t = arg;
+    struct source *from = &t->sources[LEDGER];
     while (from->count > 0 && from->items[from->count - 1].place == k->position) {
         const json_t *last = from->items[from->count - 1].entry;
         if (!json_is_null(last) && !leads_to(last, k))
             break;
         pop(from);
     }
-    return push(from,
-                (struct item){out_entry_of_command(k), k->position, k->time_ms, k->time_ms, false});
+
+    json_t *entry = command_may_fit(t, k) ? out_entry_of_command(k) : json_null();
+    return push(from, (struct item){entry, k->position, k->time_ms, k->time_ms, false});
 }
 
 static int read_ledger(struct timeline *t, struct source *from)
 {
     uint64_t size = MIN(WINDOW, from->unread - from->floor);
     from->unread -= size;
-    return strata_commands(t->s, from->unread, size, visit_command, from);
+    return strata_commands(t->s, from->unread, size, visit_command, t);
 }
 
 /* One command with a wrong clock must not hold back its source. Received records arrived with the
@@ -192,19 +264,6 @@ static int refill(struct timeline *t, struct source *from)
 
 /* --- merging ---------------------------------------------------------------------------------- */
 
-static bool is_within(const char *path, const char *directory)
-{
-    size_t n = strlen(directory);
-    return n == 0 || (strncmp(path, directory, n) == 0 && (path[n] == '\0' || path[n] == '/'));
-}
-
-static bool touches(const json_t *entry, const char *wanted)
-{
-    const char *file = out_json_get(entry, "file");
-    return file[0] != '\0' && (is_within(file, wanted) || is_within(wanted, file) ||
-                               st_glob_match(st_str_of(file), st_str_of(wanted)));
-}
-
 static bool is_of_task(const struct timeline *t, const json_t *entry)
 {
     if (has(entry, "task", t->q->task))
@@ -220,14 +279,13 @@ static bool fits(const struct timeline *t, const struct item *item)
 {
     const struct out_timeline_query *q = t->q;
     const json_t *e = item->entry;
-    if (q->hides_internal && out_entry_is_internal(e, item->is_automatic))
+    if (json_is_null(e) || (q->hides_internal && out_entry_is_internal(e, item->is_automatic)))
         return false;
 
     bool is_by_author = has(e, "agent", q->by) || (q->by[0] != '\0' && has(e, "author", q->by));
-    return !json_is_null(e) && item->time_ms >= q->since_ms &&
-           (q->until_ms == 0 || item->time_ms <= q->until_ms) && is_by_author && is_of_task(t, e) &&
-           has(e, "key", q->key) && has(e, "kind", q->kind) &&
-           (q->file == NULL || touches(e, q->file));
+    return item->time_ms >= q->since_ms && (q->until_ms == 0 || item->time_ms <= q->until_ms) &&
+           is_by_author && is_of_task(t, e) && has(e, "key", q->key) && has(e, "kind", q->kind) &&
+           (q->file == NULL || touches(out_json_get(e, "file"), q->file));
 }
 
 static uint64_t place_of(const struct source *from)

@@ -273,6 +273,12 @@ static const struct command_words *words_of(const strata_command *k)
     return NULL;
 }
 
+const char *out_kind_of_command(const strata_command *k)
+{
+    const struct command_words *w = words_of(k);
+    return w != NULL ? w->kind : "";
+}
+
 static const char *outcome_words(const char *outcome)
 {
     return strcmp(outcome, "committed") == 0 ? "it happened; "

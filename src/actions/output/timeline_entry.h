@@ -16,6 +16,8 @@ struct out_entry_names {
 json_t *out_entry_of_event(const strata_event *e, const struct out_entry_names *names);
 json_t *out_entry_of_task(const struct task_events *t, const struct out_entry_names *names);
 json_t *out_entry_of_command(const strata_command *k);
+/* The kind of that entry; "" if the command has none. */
+const char *out_kind_of_command(const strata_command *k);
 
 /* Whether a STRATA_SEEN event is the first record of a later epoch. That one names what the copy
  * had before, and does not mean that anything arrived. */
