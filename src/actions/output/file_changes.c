@@ -14,6 +14,7 @@
 #include "engine/eventual/merge_items.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 const char *out_file_change_name(enum st_file_change change)
 {
@@ -184,19 +185,40 @@ static int add_change(struct change_search *search, const char *path,
 
 /* --- versions --------------------------------------------------------------------------------- */
 
-static int find_versions(void *arg, const struct st_shared_file *file)
+struct changed_files {
+    struct change_search *search;
+    struct st_shared_file *list; /* the paths are in the search's arena */
+    size_t count, cap;
+};
+
+static int note_changed(void *arg, const struct st_shared_file *file)
 {
-    struct change_search *search = arg;
-    const struct out_changes_query *q = search->query;
-    if (file->changed_ms <= q->since_ms)
+    struct changed_files *files = arg;
+    if (file->changed_ms <= files->search->query->since_ms)
         return STRATA_OK;
 
+    struct st_shared_file copy = *file;
+    copy.path = st_arena_text(&files->search->arena, st_str_of(file->path));
+    if (copy.path == NULL || !st_grow(&files->list, &files->cap, files->count + 1, sizeof copy))
+        return STRATA_NO_MEMORY;
+    files->list[files->count++] = copy;
+    return STRATA_OK;
+}
+
+static int last_changed_first(const void *one, const void *other)
+{
+    const struct st_shared_file *a = one, *b = other;
+    return (a->changed_ms < b->changed_ms) - (a->changed_ms > b->changed_ms);
+}
+
+static int find_versions(struct change_search *search, const char *path)
+{
+    const struct out_changes_query *q = search->query;
     ST_AUTO(st_file_versions_release) struct st_file_versions versions = {0};
     size_t limit = q->limit != 0 ? q->limit + 1 : 0;
-    int code = st_file_versions_read(search->s, file->path, q->since_ms, limit, &versions);
-    const char *path = st_arena_text(&search->arena, st_str_of(file->path));
-    if (path == NULL || !st_grow(&search->found, &search->cap, search->count + versions.count,
-                                 sizeof *search->found))
+    int code = st_file_versions_read(search->s, path, q->since_ms, limit, &versions);
+    if (!st_grow(&search->found, &search->cap, search->count + versions.count,
+                 sizeof *search->found))
         return STRATA_NO_MEMORY;
 
     /* Each diff builds on the one that arrived before it, so a file keeps that order. */
@@ -216,7 +238,34 @@ static int newest_first(const void *one, const void *other)
     const struct file_version *a = one, *b = other;
     if (a->order_ms != b->order_ms)
         return a->order_ms > b->order_ms ? -1 : 1;
+    if (a->path != b->path)
+        return strcmp(a->path, b->path);
     return (a->index > b->index) - (a->index < b->index);
+}
+
+/* Sorts the versions that it finds. No version is newer than its file's last change, so this reads the files in that
+ * order, twice as many in each round, until the others cannot reach the page. */
+static int find_newest_versions(struct change_search *search)
+{
+    struct changed_files files = {.search = search};
+    int code = st_shared_file_each(search->s, search->query->given, note_changed, &files);
+    if (files.count > 0)
+        qsort(files.list, files.count, sizeof *files.list, last_changed_first);
+
+    size_t limit = search->query->limit;
+    for (size_t next = 0; code == STRATA_OK && next < files.count;) {
+        bool is_full = limit != 0 && search->count > limit;
+        if (is_full && search->found[limit].order_ms > files.list[next].changed_ms)
+            break;
+
+        size_t end = MIN(2 * next + 1, files.count);
+        while (code == STRATA_OK && next < end)
+            code = find_versions(search, files.list[next++].path);
+        if (search->count > 0)
+            qsort(search->found, search->count, sizeof *search->found, newest_first);
+    }
+    free(files.list);
+    return code;
 }
 
 int out_file_versions(strata *s, const struct out_changes_query *query, json_t *changes, bool *more)
@@ -226,9 +275,7 @@ int out_file_versions(strata *s, const struct out_changes_query *query, json_t *
     search.may_be_concurrent = st_workspace_has_peers(s);
     int code = st_git_users_read(s, &search.users);
     if (code == STRATA_OK)
-        code = st_shared_file_each(s, query->given, find_versions, &search);
-    if (search.count > 0)
-        qsort(search.found, search.count, sizeof *search.found, newest_first);
+        code = find_newest_versions(&search);
 
     *more = query->limit != 0 && search.count > query->limit;
     size_t count = *more ? query->limit : search.count;
