@@ -28,6 +28,8 @@ test('growth-joins', bats, args: files('joins.bats'), depends: [strata_counted, 
   env: cli_env + in_memory + {'STRATA': strata_counted.full_path(), 'AGED': aged.full_path()}, timeout: 600)
 test('growth-edits', bats, args: files('edits.bats'), depends: [strata_counted, aged],
   env: cli_env + in_memory + {'STRATA': strata_counted.full_path(), 'AGED': aged.full_path()}, timeout: 600)
+test('growth-overviews', bats, args: files('overviews.bats'), depends: strata_counted,
+  env: cli_env + in_memory + {'STRATA': strata_counted.full_path()}, timeout: 600)
 test('growth-plans', bats, args: files('plans.bats'), depends: strata_counted,
   env: cli_env + in_memory + {'STRATA': strata_counted.full_path()}, timeout: 600)
 test('growth-rewrites', bats, args: files('rewrites.bats'), depends: strata, env: cli_env + in_memory, timeout: 600)

@@ -59,18 +59,12 @@ static bool has_flag(const json_t *issue, const char *name)
 static const struct record_kind {
     const char *word, *flag;
 } record_kinds[] = {
-    {"agent"},
-    {"gate"},
-    {"merge-request"},
-    {"message"},
-    {"molecule"},
-    {"rig"},
-    {"role"},
-    {"ephemeral", "ephemeral"},
-    {"ephemeral", "wisp"},
-    {"template", "is_template"},
-    {"pinned", "pinned"},
-    {0},
+    {"agent", NULL},         {"gate", NULL},
+    {"merge-request", NULL}, {"message", NULL},
+    {"molecule", NULL},      {"rig", NULL},
+    {"role", NULL},          {"ephemeral", "ephemeral"},
+    {"ephemeral", "wisp"},   {"template", "is_template"},
+    {"pinned", "pinned"},    {0},
 };
 
 const char *beads_kind_of_record(const json_t *issue)

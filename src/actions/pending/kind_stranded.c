@@ -11,26 +11,6 @@
 
 #include <sys/param.h>
 
-struct ready_tasks {
-    struct st_buf *entities;
-    json_t *assigned;
-};
-
-static int note_ready(void *arg, const strata_task *t)
-{
-    const struct ready_tasks *ready = arg;
-    st_buf_printf(ready->entities, "#%s", t->id);
-    st_buf_add_char(ready->entities, '\0');
-    if (ready->entities->failed)
-        return STRATA_NO_MEMORY;
-    if (t->agent[0] == '\0')
-        return STRATA_OK;
-
-    json_t *task = json_pack("{s:s,s:s,s:s,s:I}", "id", t->id, "title", t->title, "agent", t->agent,
-                             "since_ms", (json_int_t)t->created_ms);
-    return json_array_append_new(ready->assigned, task) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
-}
-
 /* Gives `replicas_of` the replicas on which the assignee's agent works, or null if it can take a task. */
 static int look_up_assignee(strata *s, json_t *replicas_of, const char *assignee)
 {
@@ -55,10 +35,20 @@ static int look_up_assignee(strata *s, json_t *replicas_of, const char *assignee
     return json_object_set_new(replicas_of, assignee, replicas) == 0 ? code : STRATA_NO_MEMORY;
 }
 
-static int add_if_stranded(struct case_search *all, json_t *replicas_of, const json_t *task)
+static int add_if_stranded(struct case_search *all, json_t *replicas_of, const char *id)
 {
-    const char *id = out_json_get(task, "id"), *agent = out_json_get(task, "agent");
-    int code = look_up_assignee(all->s, replicas_of, agent);
+    strata_task t;
+    int code = strata_task_get(all->s, id, &t);
+    if (code != STRATA_OK || t.agent[0] == '\0')
+        return code;
+
+    /* The next call of the library ends the loan of the task's texts. */
+    json_auto_t *task = json_pack("{s:s,s:s}", "title", t.title, "agent", t.agent);
+    if (task == NULL)
+        return STRATA_NO_MEMORY;
+
+    const char *agent = out_json_get(task, "agent");
+    code = look_up_assignee(all->s, replicas_of, agent);
     json_t *replicas = json_object_get(replicas_of, agent);
     if (code != STRATA_OK || !json_is_array(replicas))
         return code;
@@ -72,8 +62,7 @@ static int add_if_stranded(struct case_search *all, json_t *replicas_of, const j
         summary = out_json_line("task %s is for %s, who cannot claim it on %s: %s", id, agent,
                                 json_string_value(json_array_get(replicas, 0)), title);
 
-    uint64_t since_ms = (uint64_t)json_integer_value(json_object_get(task, "since_ms"));
-    return case_add(all, CASE_STRANDED, NULL, id, since_ms, summary,
+    return case_add(all, CASE_STRANDED, NULL, id, t.created_ms, summary,
                     json_pack("{s:s,s:O}", "agent", agent, "replicas", replicas));
 }
 
@@ -98,21 +87,22 @@ static int add_lapsed(void *arg, const struct st_lapsed_attempt *a)
 
 int stranded_cases_find(struct case_search *all)
 {
-    /* The search reads every ready task, which `status` need not do in a workspace that is not shared. */
+    /* The search lists every ready task, which `status` need not do in a workspace that is not shared. */
     bool has_peers = st_replica_is_known(all->s, NULL);
     if (!has_peers && !strata_ledger_is_shared(all->s))
         return STRATA_OK;
 
-    ST_AUTO(st_buf_release) struct st_buf entities = st_buf_new();
-    json_auto_t *tasks = json_array();
-    json_auto_t *replicas_of = json_object();
-    strata_task_query ready = {.size = sizeof ready, .view = STRATA_TASKS_READY};
-    int code =
-        strata_task_each(all->s, &ready, note_ready, &(struct ready_tasks){&entities, tasks});
+    ST_AUTO(st_buf_release) struct st_buf ready = st_buf_new(), assigned = st_buf_new();
+    int code = st_ready_tasks_list(all->s, &ready, &assigned);
     if (code == STRATA_OK)
-        code = st_lapsed_attempt_each(all->s, st_buf_str(&entities), add_lapsed, all);
-    for (size_t i = 0; has_peers && code == STRATA_OK && i < json_array_size(tasks); i++)
-        code = add_if_stranded(all, replicas_of, json_array_get(tasks, i));
+        code = st_lapsed_attempt_each(all->s, st_buf_str(&ready), add_lapsed, all);
+
+    json_auto_t *replicas_of = json_object();
+    for (struct st_str rest = st_buf_str(&assigned);
+         has_peers && code == STRATA_OK && rest.n > 0;) {
+        const char *entity = st_take_until(&rest, '\0').p;
+        code = add_if_stranded(all, replicas_of, entity + 1);
+    }
     return code;
 }
 

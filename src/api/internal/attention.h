@@ -18,6 +18,20 @@ int st_recent_history(strata *s, const char *entity, const char *attribute,
 /* Whether all claims, locks and reservations of the agent expire within that time. */
 bool st_agent_leases_end_within(strata *s, const char *agent, uint64_t span_ms);
 
+/* Appends the entities of the ready tasks to `all`, each with a NUL, and those that are for a certain agent to
+ * `assigned` too. It reads no attribute, so it is much cheaper than strata_task_each(). */
+int st_ready_tasks_list(strata *s, struct st_buf *all, struct st_buf *assigned);
+
+/* The claims of all tasks at one moment. All zero: they are not read yet. The caller frees `list`. */
+struct st_known_claims {
+    struct st_held_one *list;
+    size_t count;
+    bool are_read;
+};
+/* strata_task_waits_for() reads all claims. This does so only in the first of many calls, and keeps them. */
+int st_task_waits_for_among(strata *s, struct st_known_claims *claims, const char *id,
+                            int (*visit)(void *arg, const strata_task *t), void *arg);
+
 /* A ready task whose last attempt has lost its lease. Its holder can still finish it, but a new claim fails it. */
 struct st_lapsed_attempt {
     const strata_task *task;

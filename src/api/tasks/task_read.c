@@ -6,6 +6,7 @@
  * there are none. In place of a text, RECURRENCE has a pointer to a strata_recurrence. A task that is
  * neither open nor finished has ST_STAGE_VALUE.
  */
+#include "api/internal/attention.h"
 #include "api/tasks/task_duplicates.h"
 #include "engine/causal/occurrence.h"
 
@@ -507,18 +508,44 @@ static int visit_awaited(struct awaited *w, const char *entity)
     return code;
 }
 
+/* Ends the read of the index. */
+static int finish_waits_for(struct awaited w, const char *id)
+{
+    char entity[ST_NUMBERED_SIZE + 1];
+    int code = st_task_find(w.s, id, entity);
+    if (code == STRATA_OK)
+        code = visit_awaited(&w, entity);
+    st_lib_end(w.s);
+    return code < 0 ? code : STRATA_OK;
+}
+
 int strata_task_waits_for(strata *s, const char *id, size_t limit,
                           int (*visit)(void *arg, const strata_task *t), void *arg)
 {
     ST_ENTER(s);
-    char entity[ST_NUMBERED_SIZE + 1];
     struct awaited w = {s, limit != 0 ? limit : SIZE_MAX, visit, arg};
     int code = st_task_begin(s);
-    if (code != STRATA_OK)
-        return code;
-    code = st_task_find(s, id, entity);
-    if (code == STRATA_OK)
-        code = visit_awaited(&w, entity);
-    st_lib_end(s);
-    return code < 0 ? code : STRATA_OK;
+    return code == STRATA_OK ? finish_waits_for(w, id) : code;
+}
+
+static void swap_claims(strata *s, struct st_known_claims *claims)
+{
+    struct st_known_claims other = {s->held.list, s->held.count, claims->are_read};
+    s->held.list = claims->list;
+    s->held.count = claims->count;
+    *claims = other;
+}
+
+int st_task_waits_for_among(strata *s, struct st_known_claims *claims, const char *id,
+                            int (*visit)(void *arg, const strata_task *t), void *arg)
+{
+    ST_ENTER(s);
+    swap_claims(s, claims);
+    int code = claims->are_read ? st_lib_begin(s) : st_task_begin(s);
+    if (code == STRATA_OK) {
+        claims->are_read = true;
+        code = finish_waits_for((struct awaited){s, SIZE_MAX, visit, arg}, id);
+    }
+    swap_claims(s, claims);
+    return code;
 }

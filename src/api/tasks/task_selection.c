@@ -9,6 +9,7 @@
  */
 #include "api/tasks/tasks.h"
 
+#include "api/internal/attention.h"
 #include "api/tasks/task_many_claims.h"
 #include "api/tasks/task_pauses.h"
 #include "engine/core/agent_address.h"
@@ -25,6 +26,7 @@
 struct listed {
     uint64_t number, place;
     uint8_t priority;
+    bool has_agent;
     bool assigned, elsewhere; /* for an agent@copy; and not the one of the query */
     char entity[ST_NUMBERED_SIZE + 1];
 };
@@ -142,6 +144,7 @@ static int compare_candidates(const void *a, const void *b)
 
 static void note_agent(const struct task_listing *l, struct listed *c, struct st_str agent)
 {
+    c->has_agent = agent.n > 0;
     c->assigned = memchr(agent.p, '@', agent.n) != NULL;
     c->elsewhere = c->assigned && !st_str_equal(agent, st_str_of(l->on_this_copy));
 }
@@ -491,6 +494,26 @@ int strata_task_each(strata *s, const strata_task_query *q,
         code = show(&l, list_ready(&l, l.q.parent != NULL ? 0 : l.q.limit));
     st_lib_end(s);
     return code < 0 ? code : STRATA_OK;
+}
+
+int st_ready_tasks_list(strata *s, struct st_buf *all, struct st_buf *assigned)
+{
+    ST_ENTER(s);
+    strata_task_query ready = {.size = sizeof ready, .view = STRATA_TASKS_READY};
+    ST_AUTO(listing_release) struct task_listing l = listing_of(s, &ready);
+    int code = st_task_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    code = st_task_code(s, list_ready(&l, 0));
+    st_lib_end(s);
+    for (size_t i = 0; i < l.count; i++) {
+        struct st_str with_nul = {l.found[i].entity, strlen(l.found[i].entity) + 1};
+        st_buf_add_str(all, with_nul);
+        if (l.found[i].has_agent)
+            st_buf_add_str(assigned, with_nul);
+    }
+    return all->failed || assigned->failed ? st_lib_no_memory(s) : code;
 }
 
 /* --- counts ----------------------------------------------------------------------------------- */

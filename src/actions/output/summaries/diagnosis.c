@@ -113,6 +113,8 @@ void task_facts_list_release(struct task_facts_list *list)
 
 void diagnoser_release(struct diagnoser *d)
 {
+    free(d->claims.list);
+    d->claims = (struct st_known_claims){0};
     json_decrefp(&d->pauses);
     json_decrefp(&d->usage_limits);
     json_decrefp(&d->blockers);

@@ -16,6 +16,7 @@
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/json.h"
 #include "actions/output/print_lines.h"
+#include "api/internal/attention.h"
 
 /* In the order of a report: what needs an operator comes first. */
 enum task_cause {
@@ -93,6 +94,7 @@ struct diagnoser {
     struct out_excerpt
         empty_budget; /* that has ended the last run, and still has no room; "": none */
     json_t *blockers; /* by task, the diagnosis of its blocker */
+    struct st_known_claims claims;
 };
 void diagnoser_release(struct diagnoser *d);
 

@@ -106,8 +106,8 @@ static int enter(struct blocker_search *search, const struct task_facts *t)
     if (!st_grow(&search->stack, &search->cap, search->depth + 1, sizeof *search->stack))
         return STRATA_NO_MEMORY;
 
-    int code =
-        strata_task_waits_for(search->d->s, frame.task.id, 0, task_facts_collect, &frame.awaited);
+    int code = st_task_waits_for_among(search->d->s, &search->d->claims, frame.task.id,
+                                       task_facts_collect, &frame.awaited);
     if (frame.task.is_group)
         drop_blocked_subtasks(&frame);
 
