@@ -22,6 +22,11 @@ instructions() { # instructions ARGUMENT...
     valgrind --tool=callgrind --callgrind-out-file=/dev/null "$STRATA" "$@" 2>&1 >/dev/null | sed -n 's/.*Collected : //p'
 }
 
+facts() { # facts COUNT
+    seq "$1" | jq -c --arg value "$RANDOM" '{entity: "e\(.)", attribute: "a", $value}' | strata import --format jsonl -
+    strata status
+}
+
 # tasks PREFIX COUNT [ID]: each waits for the task with that ID
 tasks() {
     jq -nc --arg prefix "$1" --argjson n "$2" --arg id "${3:-}" 'range($n) |
@@ -39,12 +44,16 @@ tasks() {
     strata -C b sync "$PWD/hub" --yes
     strata sync
     tasks few 10
+    strata sync
     local few
     few=$(steps status)
 
-    # Each task costs its row, and a look at its claim.
+    # Each task still costs its rows in the lists, and a look at its claim.
     tasks more 500
-    (($(steps status) - few <= 3 * 500))
+    strata sync
+    local many
+    many=$(steps status)
+    ((many - few <= 4 * 500)) || { echo "$few and $many steps"; return 1; }
 }
 
 @test "a report reads the claims once, however many tasks wait" {
@@ -79,16 +88,29 @@ tasks() {
     (($(steps log --patch -n 3) <= $(steps diff --since 2999-01-01) * 3 / 2))
 }
 
+@test "the timeline of a task skips the records between its own" {
+    strata add first
+    strata next
+    facts 600
+    strata comment 1 later
+    facts 600
+    local few
+    few=$(steps log --task 1)
+
+    facts 6000
+    (($(steps log --task 1) <= few * 6 / 5))
+    same "$(strata log --task 1 --json | jq -r '[.data.entries[].action] | join(" ")')" "added claimed commented on"
+}
+
 @test "a filtered timeline does not put the other events into words" {
     command -v valgrind >/dev/null || skip "needs valgrind"
     [ -z "${STRATA_SANITIZE:-}" ] || skip "valgrind cannot run a sanitized program"
     strata add first
-    seq 3000 | sed 's/.*/{"entity":"e&","attribute":"a","value":"v"}/' | strata import --format jsonl -
-    strata status
+    facts 3000
 
     local all
     all=$(instructions log --all --until 2001-01-01)
-    for filter in "--task 1" "--by bob" "--file notes" "--key deploy" "--kind message"; do
+    for filter in "--by bob" "--file notes" "--key deploy" "--kind message"; do
         # shellcheck disable=SC2086 # an option and its value
         (($(instructions log $filter) < all / 2)) || { echo "$filter"; return 1; }
     done

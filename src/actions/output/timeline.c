@@ -37,6 +37,11 @@ struct source {
     size_t count, cap;
 };
 
+struct task_place {
+    uint64_t cursor;
+    bool is_own;
+};
+
 struct timeline {
     strata *s;
     const struct out_timeline_query *q;
@@ -46,7 +51,9 @@ struct timeline {
     bool task_is_automatic;
     char task_id[STRATA_TASK_SIZE]; /* of the query, in its usual spelling */
     json_t *task_keys;              /* its operations, as the names of members */
-    char own[80];                   /* how the ids of this copy's records begin */
+    struct task_place *places;      /* of its events, the newest first */
+    size_t place_count, place_cap;
+    char own[80]; /* how the ids of this copy's records begin */
 };
 
 static bool is_wanted(const char *value, const char *wanted)
@@ -147,9 +154,14 @@ static void end_source(struct source *from)
     from->unread = from->floor;
 }
 
+static bool is_own(const struct timeline *t, const strata_event *e)
+{
+    return strncmp(e->id, t->own, strlen(t->own)) == 0;
+}
+
 static int push_event(struct timeline *t, const strata_event *e, json_t *entry, bool is_automatic)
 {
-    bool own = strncmp(e->id, t->own, strlen(t->own)) == 0;
+    bool own = is_own(t, e);
     return push(&t->sources[RECORDS],
                 (struct item){entry, e->cursor, e->time_ms, own ? e->time_ms : 0, is_automatic});
 }
@@ -181,9 +193,41 @@ static int visit_event(void *arg, const strata_event *e)
     return task_events_add(&t->task, e) ? STRATA_OK : STRATA_NO_MEMORY;
 }
 
+static int note_arrival(void *arg, const strata_event *e)
+{
+    struct timeline *t = arg;
+    if (!is_own(t, e))
+        return 0;
+
+    t->sources[RECORDS].later_ms = e->time_ms;
+    return 1;
+}
+
+/* The history of a task tells where its events are, so the records between them need not be read. But a received
+ * event still needs the time of this copy's next record. */
+static int skip_to_task(struct timeline *t, struct source *from)
+{
+    size_t i = 0;
+    while (i < t->place_count && t->places[i].cursor > from->unread)
+        i++;
+    if (i == t->place_count || t->places[i].cursor <= from->floor) {
+        from->unread = from->floor;
+        return STRATA_OK;
+    }
+
+    struct task_place next = t->places[i];
+    uint64_t end = from->unread;
+    from->unread = next.cursor;
+    return next.is_own ? STRATA_OK : st_events_between(t->s, next.cursor, end, note_arrival, t);
+}
+
 /* The first item of a window may have begun before it, so it is left to the next window. */
 static int read_records(struct timeline *t, struct source *from)
 {
+    int skipped = t->q->task != NULL ? skip_to_task(t, from) : STRATA_OK;
+    if (skipped != STRATA_OK)
+        return skipped;
+
     for (uint64_t window = WINDOW;; window *= 2) {
         uint64_t size = MIN(window, from->unread - from->floor), start = from->unread - size;
         int code = st_events_between(t->s, start, from->unread, visit_event, t);
@@ -374,7 +418,6 @@ static int begin(struct timeline *t)
     after[LEDGER] = MAX(after[LEDGER], dropped);
     if (code == STRATA_OK || code == STRATA_UNAVAILABLE) /* a copy without a ledger */
         code = strata_events_end(t->s, &end[RECORDS]);
-    (void)snprintf(t->own, sizeof t->own, "%s", st_own_replica_id(t->s));
     end[LEDGER] = ledger.position;
     for (int i = 0; i < SOURCES; i++)
         t->sources[i] = (struct source){after[i], MIN(before[i], end[i]), .later_ms = UINT64_MAX};
@@ -386,6 +429,15 @@ static int note_key(void *keys, const strata_operation *o)
     return json_object_set_new(keys, o->key, json_true()) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
 }
 
+static int note_place(void *arg, const strata_event *e)
+{
+    struct timeline *t = arg;
+    if (!st_grow(&t->places, &t->place_cap, t->place_count + 1, sizeof *t->places))
+        return STRATA_NO_MEMORY;
+    t->places[t->place_count++] = (struct task_place){e->cursor, is_own(t, e)};
+    return STRATA_OK;
+}
+
 static int find_task(struct timeline *t, const char **id)
 {
     strata_task task;
@@ -394,6 +446,13 @@ static int find_task(struct timeline *t, const char **id)
         return code;
     (void)snprintf(t->task_id, sizeof t->task_id, "%s", task.id);
     *id = t->task_id;
+
+    char entity[STRATA_TASK_SIZE + 1];
+    (void)snprintf(entity, sizeof entity, "#%s", t->task_id);
+    code = strata_history(t->s, entity, NULL, 0, note_place, t);
+    if (code != STRATA_OK)
+        return code;
+
     t->task_keys = json_object();
     code = strata_op_each_of_task(t->s, *id, note_key, t->task_keys);
     return code == STRATA_UNAVAILABLE ? STRATA_OK : code;
@@ -411,6 +470,7 @@ int out_timeline(strata *s, const struct out_timeline_query *query, json_t **out
 {
     struct out_timeline_query q = *query;
     struct timeline t = {.s = s, .q = &q};
+    (void)snprintf(t.own, sizeof t.own, "%s", st_own_replica_id(s));
     bool more = false;
     int code = q.task != NULL ? find_task(&t, &q.task) : STRATA_OK;
     if (code == STRATA_OK)
@@ -425,6 +485,7 @@ int out_timeline(strata *s, const struct out_timeline_query *query, json_t **out
                              : json_pack("{s:o,s:b,s:o,s:O}", "entries", reversed(page), "more",
                                          more, "older", cursor_of(&t), "next", next);
     json_decref(t.task_keys);
+    free(t.places);
     st_git_users_release(&t.names.users);
     task_events_end(&t.task);
     for (int i = 0; i < SOURCES; i++) {
