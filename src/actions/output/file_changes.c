@@ -233,6 +233,36 @@ static int find_versions(struct change_search *search, const char *path)
     return code;
 }
 
+static size_t count_newer(const struct change_search *search, uint64_t time_ms)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < search->count; i++)
+        count += search->found[i].order_ms > time_ms;
+    return count;
+}
+
+/* No version is newer than its file's last change. So this reads the files in that order, twice as many in each
+ * round, until the others cannot reach the page. */
+static int find_newest_versions(struct change_search *search)
+{
+    struct changed_files files = {.search = search};
+    int code = st_shared_file_each(search->s, search->query->given, note_changed, &files);
+    if (files.count > 0)
+        qsort(files.list, files.count, sizeof *files.list, last_changed_first);
+
+    size_t limit = search->query->limit;
+    for (size_t next = 0; code == STRATA_OK && next < files.count;) {
+        if (limit != 0 && count_newer(search, files.list[next].changed_ms) > limit)
+            break;
+
+        size_t end = MIN(2 * next + 1, files.count);
+        while (code == STRATA_OK && next < end)
+            code = find_versions(search, files.list[next++].path);
+    }
+    free(files.list);
+    return code;
+}
+
 static int newest_first(const void *one, const void *other)
 {
     const struct file_version *a = one, *b = other;
@@ -243,31 +273,6 @@ static int newest_first(const void *one, const void *other)
     return (a->index > b->index) - (a->index < b->index);
 }
 
-/* Sorts the versions that it finds. No version is newer than its file's last change, so this reads the files in that
- * order, twice as many in each round, until the others cannot reach the page. */
-static int find_newest_versions(struct change_search *search)
-{
-    struct changed_files files = {.search = search};
-    int code = st_shared_file_each(search->s, search->query->given, note_changed, &files);
-    if (files.count > 0)
-        qsort(files.list, files.count, sizeof *files.list, last_changed_first);
-
-    size_t limit = search->query->limit;
-    for (size_t next = 0; code == STRATA_OK && next < files.count;) {
-        bool is_full = limit != 0 && search->count > limit;
-        if (is_full && search->found[limit].order_ms > files.list[next].changed_ms)
-            break;
-
-        size_t end = MIN(2 * next + 1, files.count);
-        while (code == STRATA_OK && next < end)
-            code = find_versions(search, files.list[next++].path);
-        if (search->count > 0)
-            qsort(search->found, search->count, sizeof *search->found, newest_first);
-    }
-    free(files.list);
-    return code;
-}
-
 int out_file_versions(strata *s, const struct out_changes_query *query, json_t *changes, bool *more)
 {
     ST_AUTO(search_release)
@@ -276,6 +281,8 @@ int out_file_versions(strata *s, const struct out_changes_query *query, json_t *
     int code = st_git_users_read(s, &search.users);
     if (code == STRATA_OK)
         code = find_newest_versions(&search);
+    if (search.count > 0)
+        qsort(search.found, search.count, sizeof *search.found, newest_first);
 
     *more = query->limit != 0 && search.count > query->limit;
     size_t count = *more ? query->limit : search.count;
