@@ -37,7 +37,7 @@ struct source {
     size_t count, cap;
 };
 
-struct task_place {
+struct event_place {
     uint64_t cursor;
     bool is_own;
 };
@@ -51,7 +51,7 @@ struct timeline {
     bool task_is_automatic;
     char task_id[STRATA_TASK_SIZE]; /* of the query, in its usual spelling */
     json_t *task_keys;              /* its operations, as the names of members */
-    struct task_place *places;      /* of its events, the newest first */
+    struct event_place *places;     /* of its events, the newest first */
     size_t place_count, place_cap;
     char own[80]; /* how the ids of this copy's records begin */
 };
@@ -215,7 +215,7 @@ static int skip_to_task(struct timeline *t, struct source *from)
         return STRATA_OK;
     }
 
-    struct task_place next = t->places[i];
+    struct event_place next = t->places[i];
     uint64_t end = from->unread;
     from->unread = next.cursor;
     return next.is_own ? STRATA_OK : st_events_between(t->s, next.cursor, end, note_arrival, t);
@@ -434,7 +434,7 @@ static int note_place(void *arg, const strata_event *e)
     struct timeline *t = arg;
     if (!st_grow(&t->places, &t->place_cap, t->place_count + 1, sizeof *t->places))
         return STRATA_NO_MEMORY;
-    t->places[t->place_count++] = (struct task_place){e->cursor, is_own(t, e)};
+    t->places[t->place_count++] = (struct event_place){e->cursor, is_own(t, e)};
     return STRATA_OK;
 }
 
