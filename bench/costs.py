@@ -2,6 +2,7 @@
 import ctypes
 import os
 import resource
+import statistics
 from collections.abc import Callable
 
 PR_SET_CHILD_SUBREAPER = 36
@@ -18,6 +19,11 @@ def await_orphans() -> None:
             os.wait()
     except ChildProcessError:
         pass
+
+
+def medians_of_turns(turns: list[list[float]]) -> list[float]:
+    """Each turn has one cost for each contender."""
+    return [statistics.median(column) for column in zip(*turns)]
 
 
 def own_cost_ms(step: Callable[[], object]) -> float:

@@ -15,7 +15,7 @@ from functools import partial
 from pathlib import Path
 
 from benchmark import Setting, argument_parser, as_person, print_table
-from costs import adopt_orphans, await_orphans, cost_ms, own_cost_ms
+from costs import adopt_orphans, await_orphans, cost_ms, medians_of_turns, own_cost_ms
 from folder_pairs import Git, Pair, Shared, begun, fresh_home, run
 
 PARSER = argument_parser()
@@ -194,7 +194,7 @@ def beside_git(note_count: int) -> Column:
         for work, step, turns in STEPS:
             let_age(*pairs)
             costs = [list(map(step, pairs, chances)) for _ in range(turns)]
-            own_ms, other_ms = map(statistics.median, zip(*costs))
+            own_ms, other_ms = medians_of_turns(costs)
             column[work] = ratio(own_ms, other_ms)
             for pair in pairs:
                 assert_alike(pair)

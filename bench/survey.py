@@ -8,7 +8,6 @@ import itertools
 import json
 import os
 import re
-import statistics
 import subprocess
 import sys
 import time
@@ -20,7 +19,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from benchmark import print_table, setting
-from costs import own_cost_ms
+from costs import medians_of_turns, own_cost_ms
 from folder_pairs import Shared, fresh_home, run
 
 GIVEN = setting()
@@ -224,7 +223,7 @@ class Row(NamedTuple):
 def survey(places: list[Workspace], ledger: str) -> Iterator[Row]:
     for job in jobs():
         costs = [[job.measure(place) for place in places] for _ in range(job.turns)]
-        row = Row(job.name, ledger, *map(statistics.median, zip(*costs)))
+        row = Row(job.name, ledger, *medians_of_turns(costs))
         print(*row.cells(), sep="\t", file=sys.stderr)
         yield row
 

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from benchmark import Setting, argument_parser, as_person, print_table
-from costs import adopt_orphans, await_orphans, cost_ms
+from costs import adopt_orphans, await_orphans, cost_ms, medians_of_turns
 from folder_pairs import Git, Kind, Pair, Shared, Tracked, Unison, begun, fresh_home, run, running
 
 PARSER = argument_parser()
@@ -98,7 +98,7 @@ def medians(step: Step, pairs: list[Pair], turns: int = TURNS) -> list[float]:
     """A first turn warms the caches, and does not count."""
     time.sleep(AGING_S)
     costs = [[step(pair) for pair in pairs] for _ in range(1 + turns)]
-    return [statistics.median(column) for column in zip(*costs[1:])]
+    return medians_of_turns(costs[1:])
 
 
 def each_program(kind: type[Tracked]) -> list[Kind]:
