@@ -16,6 +16,7 @@
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/json.h"
 #include "actions/output/print_lines.h"
+#include "api/internal/attention.h"
 
 /* In the order of a report: what needs an operator comes first. */
 enum task_cause {
@@ -48,6 +49,7 @@ enum task_cause {
     TASK_NOT_ARRIVED,
     TASK_DUPLICATE,
     TASK_RECURRING,
+    TASK_NO_WORK,
     TASK_CAUSES
 };
 
@@ -72,6 +74,8 @@ struct task_facts {
     bool has_saved_outcome; /* the same, and no agent has claimed it since */
 };
 struct task_facts task_facts_of(const strata_task *t);
+/* Whether an import has put it on hold as a record of something else, such as a message. */
+bool task_facts_is_no_work(const struct task_facts *t);
 
 struct task_facts_list {
     struct task_facts *tasks;
@@ -90,6 +94,7 @@ struct diagnoser {
     struct out_excerpt
         empty_budget; /* that has ended the last run, and still has no room; "": none */
     json_t *blockers; /* by task, the diagnosis of its blocker */
+    struct st_known_claims claims;
 };
 void diagnoser_release(struct diagnoser *d);
 
