@@ -31,34 +31,61 @@ bool st_removal_count_lines(struct st_removal_texts *texts)
     return counted;
 }
 
-/* Marks the lines of the map that the file has. A file that cannot be read has none. */
-static void find_lines_in(strata *s, const struct st_file_entry *e, struct st_map *wanted)
+/* Marks the lines of the map that the file has, and returns how many of them were missing. A file that cannot be
+ * read has none. */
+static size_t find_lines_in(strata *s, const struct st_file_entry *e, struct st_map *wanted)
 {
     ST_AUTO(st_buf_release) struct st_buf file = st_buf_new();
     char path[ST_PATH_SIZE];
     if (st_files_path(s, e->path, path) != STRATA_OK ||
         st_files_read(s, path, &file, NULL) != STRATA_OK)
-        return;
+        return 0;
 
-    size_t place = e->is_new ? IN_NEW_FILE : IN_OLD_FILE;
+    size_t place = e->is_new ? IN_NEW_FILE : IN_OLD_FILE, found_count = 0;
     struct st_str words;
     for (struct st_str rest = st_buf_str(&file); st_line_words_next(&rest, &words);) {
         size_t known = st_map_get(wanted, 0, words);
+        found_count += known == MISSING;
         if (known != 0 && known < place)
             *st_map_at(wanted, 0, words) = place;
     }
+    return found_count;
 }
 
-int st_removals_search_files(strata *s, struct st_removal_texts *texts, size_t count)
+static bool is_searched(const struct st_file_entry *e)
+{
+    return (e->kind == ST_ENTRY_FILE || e->kind == ST_ENTRY_VIEW) && !e->is_dropped;
+}
+
+/* Under this lock. Views are few, so they always count. */
+static bool has_changed(const struct st_file_entry *e)
+{
+    return e->kind == ST_ENTRY_VIEW || e->is_new || e->file.may_be_unstaged;
+}
+
+/* Moved lines are usually in the changed files. So the others are read only for the lines that those lack. */
+static void find_lines(strata *s, enum st_removal_search search, struct st_map *wanted)
+{
+    const struct st_file_list *r = &s->files->registry;
+    size_t found_count = 0;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (is_searched(e) && has_changed(e))
+            found_count += find_lines_in(s, e, wanted);
+    if (found_count == 0 && search == ST_SEARCH_AGAIN)
+        return;
+
+    for (size_t i = 0; i < r->count && found_count < wanted->count; i++)
+        if (is_searched(&r->list[i]) && !has_changed(&r->list[i]))
+            found_count += find_lines_in(s, &r->list[i], wanted);
+}
+
+int st_removals_search_files(strata *s, enum st_removal_search search,
+                             struct st_removal_texts *texts, size_t count)
 {
     struct st_map wanted = {0};
     for (size_t i = 0; i < count; i++)
         note_lines(&wanted, st_buf_str(&texts[i].undone));
-
-    const struct st_file_list *r = &s->files->registry;
-    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
-        if ((e->kind == ST_ENTRY_FILE || e->kind == ST_ENTRY_VIEW) && !e->is_dropped)
-            find_lines_in(s, e, &wanted);
+    find_lines(s, search, &wanted);
 
     for (size_t i = 0; i < count; i++) {
         struct st_str words;

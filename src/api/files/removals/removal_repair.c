@@ -37,7 +37,8 @@ static bool is_moved_or_repaired(const struct st_removal_texts *texts, size_t co
 }
 
 /* Adds the files to `is_over` that were renamed, or all if the whole item was a move. */
-static int find_moved(strata *s, const struct st_file_removal *list, size_t count, bool *is_over)
+static int find_moved(strata *s, enum st_removal_search search, const struct st_file_removal *list,
+                      size_t count, bool *is_over)
 {
     struct st_removal_texts *texts = calloc(count, sizeof *texts);
     if (texts == NULL)
@@ -48,7 +49,7 @@ static int find_moved(strata *s, const struct st_file_removal *list, size_t coun
         if (!list[i].is_link)
             code = st_removal_texts_read(s, &list[i], &texts[i]);
     if (code == STRATA_OK)
-        code = st_removals_search_files(s, texts, count);
+        code = st_removals_search_files(s, search, texts, count);
 
     bool is_move = code == STRATA_OK && is_moved_or_repaired(texts, count);
     for (size_t i = 0; i < count; i++) {
@@ -60,7 +61,7 @@ static int find_moved(strata *s, const struct st_file_removal *list, size_t coun
 }
 
 /* A move may add its new files after it has removed the old ones. Only the replica that made it can
- * tell, and only for a while: the search reads every file. */
+ * tell, and only for a while: the search may read every file. */
 static bool may_be_moving(strata *s, const struct st_file_removal *latest)
 {
     bool is_own = latest->replica == st_log_writer(&s->log).replica;
@@ -93,8 +94,9 @@ static int review_item(strata *s, const struct st_file_removal *list, size_t cou
     }
 
     bool may_have_moved = repaired_count > 0 || may_be_moving(s, &list[0]);
+    enum st_removal_search search = repaired_count > 0 ? ST_SEARCH_ALL : ST_SEARCH_AGAIN;
     if (code == STRATA_OK && repaired_count < count && may_have_moved)
-        code = find_moved(s, list, count, is_over);
+        code = find_moved(s, search, list, count, is_over);
 
     for (size_t i = 0; code == STRATA_OK && i < count; i++) {
         bool has_memory = is_over[i] ? st_removal_close(ops, &list[i], ST_REPAIR_AGENT)

@@ -332,7 +332,7 @@ static bool any_is_large(const struct removal_review *v)
     return false;
 }
 
-/* The search reads every file. So it runs only if the removal would be large without it. */
+/* The search may read every file. So it runs only if the removal would be large without it. */
 static int judge(struct removal_review *v)
 {
     size_t count = v->found.count;
@@ -357,7 +357,7 @@ static int judge(struct removal_review *v)
     if (!any_is_large(v))
         return STRATA_OK;
 
-    code = st_removals_search_files(v->s, v->texts, count);
+    code = st_removals_search_files(v->s, ST_SEARCH_ALL, v->texts, count);
     for (size_t i = 0; i < count; i++)
         v->files[i].lines = v->texts[i].lines;
     return st_removals_judge(v->files, v->file_count) ? code : st_lib_no_memory(v->s);

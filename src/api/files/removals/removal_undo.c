@@ -95,7 +95,9 @@ int st_removal_texts_read(strata *s, const struct st_file_removal *removal,
     int code = st_tracked_read(&t);
     if (code == STRATA_OK)
         code = find_edits(&t, removal, &edits);
-    if (code == STRATA_OK)
+    if (code == STRATA_OK && edits.edits_before == t.text.edits)
+        st_document_text(&t.text, &out->undone);
+    else if (code == STRATA_OK)
         code = st_tracked_file_at(&t, edits.edits_before, 0, &out->undone);
     if (code != STRATA_OK)
         return code;
@@ -104,7 +106,8 @@ int st_removal_texts_read(strata *s, const struct st_file_removal *removal,
     out->is_deleted = st_tracked_is_deleted(&t);
     if (!out->is_deleted)
         st_document_text(&t.text, &out->now);
-    return !out->now.failed && st_removal_count_lines(out) ? STRATA_OK : st_lib_no_memory(s);
+    bool has_memory = !out->now.failed && !out->undone.failed;
+    return has_memory && st_removal_count_lines(out) ? STRATA_OK : st_lib_no_memory(s);
 }
 
 void st_removal_texts_release(struct st_removal_texts *texts)

@@ -7,6 +7,7 @@
 #include "api/files/rules/news.h"
 
 #include "api/facts/facts.h"
+#include "api/files/recording/appending.h"
 #include "api/files/rules/new_entries.h"
 #include "api/files/versions/presence.h"
 
@@ -62,6 +63,24 @@ static enum st_code read_all(struct news_reading *reading)
     return kv->scan(kv->ctx, ST_STR("f" ST_DOCUMENT_PREFIX), ST_STR(""), note_row, reading);
 }
 
+/* Whether this replica has deleted a file that the worktree lacks. Then no file or folder is left to remove. */
+static bool is_finished_deletion(strata *s, const struct st_record *record, const struct st_op *op)
+{
+    struct st_str path = op->entity;
+    bool is_own = st_writer_compare(record->dot.writer, st_log_writer(&s->log)) == 0;
+    if (!is_own || !st_take_text(&path, ST_DOCUMENT_PREFIX))
+        return false;
+
+    bool deletes = false;
+    for (const struct st_op *other = record->ops; other < record->ops + record->op_count; other++)
+        deletes |= other->kind == ST_OP_ADD && st_str_equal(other->entity, op->entity) &&
+                   st_op_is_file_deletion(other->attribute, other->value);
+
+    char name[ST_NAME_SIZE_MAX + 1];
+    snprintf(name, sizeof name, "%.*s", (int)path.n, path.p);
+    return deletes && st_files_entry(s, name) == NULL;
+}
+
 static enum st_code read_events(struct news_reading *reading, uint64_t cursor)
 {
     struct st_index_base base = st_index_base(reading->s->index);
@@ -70,7 +89,10 @@ static enum st_code read_events(struct news_reading *reading, uint64_t cursor)
         enum st_code code = st_history_read(reading->s, st_entry_of_cursor(base, ++cursor), &past);
         if (code != ST_OK)
             return code;
-        note_entity(reading, past.record.ops[past.entry.op].entity);
+
+        const struct st_op *op = &past.record.ops[past.entry.op];
+        if (!is_finished_deletion(reading->s, &past.record, op))
+            note_entity(reading, op->entity);
     }
     return ST_OK;
 }
