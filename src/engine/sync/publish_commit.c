@@ -13,13 +13,13 @@
 #include <stdlib.h>
 
 /* Bounds the memory of a large publication. Bytes. */
-#define SCRIPT_SIZE_MAX ((size_t)8 * 1024 * 1024)
+#define SCRIPT_SIZE_MAX ((size_t)4 * 1024 * 1024)
 
 /* Git keeps a received pack only if it has so many objects (transfer.unpackLimit). Otherwise the server
  * compresses the blobs again, and searches them for deltas for each copy that fetches them. */
 #define PACK_OBJECTS_MIN 100
-/* For less, that costs no more than the padding. Bytes. */
-#define PADDED_SIZE_MIN ((uint64_t)4 * 1024 * 1024)
+/* For less, that costs little, and is better than one more pack in each repository. Bytes. */
+#define PADDED_SIZE_MIN ((uint64_t)256 * 1024)
 
 enum { COMMIT_MARK = 1, MANIFEST_MARK, FIRST_PIECE_MARK };
 

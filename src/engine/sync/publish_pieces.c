@@ -1,7 +1,7 @@
 /*
  * publish_pieces.c - what is new of a log as pieces, in blobs.
  *
- * Published records never change. New records become one piece for each segment. If a segment has
+ * Published records never change. New records become one piece for each segment and megabyte. If a segment has
  * many small pieces, they are joined. So its listing stays short, and no byte is stored more than a
  * few times.
  */
@@ -10,6 +10,10 @@
 #include "engine/core/ephemeral.h"
 
 #include <inttypes.h>
+#include <sys/param.h>
+
+/* Git and each receiver hold a whole piece in memory. So a new one ends after so many bytes. */
+#define PIECE_SIZE_ENOUGH ((uint64_t)1024 * 1024)
 
 struct reading {
     struct st_publication *k;
@@ -153,7 +157,7 @@ enum st_code st_pieces_extend(struct st_publication *k, const struct st_target *
             k->y->partial = true;
             break;
         }
-        code = read_piece(&g, published + 1, t->end, room);
+        code = read_piece(&g, published + 1, t->end, MIN(room, PIECE_SIZE_ENOUGH));
         if (code != ST_OK)
             break;
         if (t->kind != ST_LOG_STRONG)

@@ -13,7 +13,7 @@
 /* Git unpacks a pack with fewer objects than this (transfer.unpackLimit). */
 #define PACKED_FILES_MIN 100
 /* Files that go into one pack are read into memory first. Bytes. */
-#define PACK_INPUT_SIZE ((size_t)32 * 1024 * 1024)
+#define PACK_INPUT_SIZE ((size_t)4 * 1024 * 1024)
 
 /* A list of changes for the index has one of these in front of each path, and a NUL behind it. */
 #define TO_ADD    "+"
