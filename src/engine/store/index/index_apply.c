@@ -9,6 +9,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* What the rows of any transaction may take. Bytes. */
+#define ROWS_SIZE_MIN (2 * 1024 * 1024)
+/* Fewer changed rows are never too large, or a few large ones would be written again for each record. */
+#define LARGE_ROWS_COUNT_MIN 1000
+
 /* The index does not fit its log. The empty message tells the caller so, which then rebuilds it. */
 static enum st_code misfit(struct st_index *x)
 {
@@ -173,11 +178,21 @@ static enum st_code count_layer(struct st_index *x, const struct st_record *r)
 
 /* --- applying --------------------------------------------------------------------------------- */
 
+/* A commit may rewrite most pages of the index. So the rows of a transaction may take more memory as the index grows,
+ * and all commits together still cost a small multiple of one. Bytes. */
+static uint64_t rows_size_max(const struct st_index *x)
+{
+    return ROWS_SIZE_MIN + x->position.totals.records_size / 4;
+}
+
 /* Whether the transaction has got large enough; `limit` UINT64_MAX: it never does. */
 static bool is_full(const struct st_index *x, uint64_t limit)
 {
+    bool has_many_rows = x->rows.dirty_count >= ST_INDEX_ROWS_MAX;
+    bool has_large_rows =
+        x->rows.dirty_count >= LARGE_ROWS_COUNT_MIN && x->rows.size >= rows_size_max(x);
     return x->position.totals.records >= limit ||
-           (limit != UINT64_MAX && x->rows.dirty_count >= ST_INDEX_ROWS_MAX);
+           (limit != UINT64_MAX && (has_many_rows || has_large_rows));
 }
 
 /* Finds the writer's slot, and puts its reader at its next record. */

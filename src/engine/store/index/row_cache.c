@@ -22,13 +22,19 @@ struct st_row *st_rows_from(struct st_rows *rows, struct st_str key)
     return seek(rows, key, links);
 }
 
+static void *take(struct st_rows *rows, size_t size)
+{
+    rows->size += size;
+    return st_arena_take(&rows->arena, size);
+}
+
 static struct st_row *insert(struct st_rows *rows, struct st_str key, struct st_row **links[])
 {
     size_t levels = 1;
     for (uint64_t dice = XXH3_64bits(key.p, key.n); dice % 4 == 0 && levels < ST_ROW_LEVELS;
          dice /= 4)
         levels++;
-    struct st_row *row = st_arena_take(&rows->arena, sizeof *row + levels * sizeof(void *) + key.n);
+    struct st_row *row = take(rows, sizeof *row + levels * sizeof(void *) + key.n);
     if (row == NULL)
         return NULL;
     *row = (struct st_row){.key = {memcpy(row->next + levels, key.p, key.n), key.n}};
@@ -56,7 +62,7 @@ bool st_row_set(struct st_rows *rows, struct st_row *row, struct st_str value)
     if (value.n > row->cap) {
         size_t cap = value.n + row->cap / 2;
         ST_ASSERT(cap <= UINT32_MAX);
-        char *larger = st_arena_take(&rows->arena, cap);
+        char *larger = take(rows, cap);
         if (larger == NULL)
             return false;
         row->value = larger;

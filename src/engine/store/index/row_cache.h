@@ -25,6 +25,7 @@ struct st_rows {
     struct st_row *first[ST_ROW_LEVELS];
     struct st_row *last_used;
     size_t count, dirty_count;
+    size_t size;       /* of the arena */
     size_t parts_size; /* of the values that were read from records */
     struct st_arena arena;
 };
