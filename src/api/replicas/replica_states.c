@@ -263,7 +263,8 @@ static enum st_code compare_all(struct state_reading *k, struct st_own_links *li
     return code == ST_OK && k->failed ? ST_NO_MEMORY : code;
 }
 
-int st_replica_states(strata *s, const struct st_replica_state **out, size_t *count)
+static int read_states(strata *s, bool checks_files, const struct st_replica_state **out,
+                       size_t *count)
 {
     *out = NULL;
     *count = 0;
@@ -277,7 +278,7 @@ int st_replica_states(strata *s, const struct st_replica_state **out, size_t *co
 
     /* The server's reads record no edits, and any command leaves them while another has the lock. */
     ST_AUTO(st_buf_release) struct st_buf unrecorded = st_buf_new();
-    bool knows_files = st_files_list_unrecorded(s, &unrecorded) == STRATA_OK;
+    bool knows_files = checks_files && st_files_list_unrecorded(s, &unrecorded) == STRATA_OK;
     code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
@@ -292,4 +293,14 @@ int st_replica_states(strata *s, const struct st_replica_state **out, size_t *co
     *out = k.list;
     *count = code == STRATA_OK ? k.count : 0;
     return code;
+}
+
+int st_replica_states(strata *s, const struct st_replica_state **out, size_t *count)
+{
+    return read_states(s, true, out, count);
+}
+
+int st_replica_states_of_others(strata *s, const struct st_replica_state **out, size_t *count)
+{
+    return read_states(s, false, out, count);
 }

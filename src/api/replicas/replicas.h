@@ -124,6 +124,11 @@ void st_replica_read_service(strata *s, struct st_replica_state *r);
 void st_replicas_note_lagging(strata *s);
 void st_replicas_store_note(strata *s, const char *name, const struct st_buf *text);
 
+/* --- replica_states.c ------------------------------------------------------------------------- */
+
+/* As st_replica_states(), but it looks at no file, and so may not know the condition of this replica. */
+int st_replica_states_of_others(strata *s, const struct st_replica_state **out, size_t *count);
+
 /* --- silences.c ------------------------------------------------------------------------------- */
 
 struct st_sync;

@@ -151,7 +151,7 @@ void st_replicas_note_lagging(strata *s)
 {
     const struct st_replica_state *list;
     size_t count;
-    if (!has_any_service(s) || st_replica_states(s, &list, &count) != STRATA_OK)
+    if (!has_any_service(s) || st_replica_states_of_others(s, &list, &count) != STRATA_OK)
         return;
 
     struct st_pathname path = st_path_in(s->log.dir, LAGGING_FILE);
