@@ -117,7 +117,10 @@ struct st_preview_request {
  * Secrets are held only from that command on, so run it before a queue is adopted. */
 int st_track_preview(const struct st_preview_request *request, strata_error *error);
 
-/* The next two are for a temporary replica: they change its state, but write no file of its worktree. */
+/* The next three are for a temporary replica: they change its state, but write no file of its worktree. */
+
+/* No other process will read its index. So it goes without the journal and the flushes of the shared file. */
+int st_index_keep_to_handle(strata *s);
 
 /* Visits the files that `track ./ --all` would receive into an empty worktree. */
 int st_shared_path_each(strata *s, void (*visit)(void *arg, const char *path), void *arg);

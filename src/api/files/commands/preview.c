@@ -275,6 +275,17 @@ int st_track_preview(const struct st_preview_request *request, strata_error *err
     return code;
 }
 
+int st_index_keep_to_handle(strata *s)
+{
+    ST_ENTER(s);
+    int code = st_lib_open_index(s);
+    if (code != STRATA_OK)
+        return code;
+
+    enum st_code moved = st_index_anew(s->index);
+    return moved == ST_OK ? STRATA_OK : st_lib_index_fault(s, moved);
+}
+
 int st_shared_path_each(strata *s, void (*visit)(void *arg, const char *path), void *arg)
 {
     ST_ENTER(s);

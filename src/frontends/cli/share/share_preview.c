@@ -133,7 +133,11 @@ static int list_theirs(struct share_survey *p, strata *replica)
                                    .progress = sync_progress_show,
                                    .arg = &sh->progress};
     strata_sync_result result;
-    int code = strata_sync(replica, &options, &result);
+    int code = st_index_keep_to_handle(replica);
+    if (code != STRATA_OK)
+        return code;
+
+    code = strata_sync(replica, &options, &result);
     if (code == STRATA_DAMAGED && result.refused_count > 0)
         code = STRATA_OK; /* the real sync names that ref */
 
