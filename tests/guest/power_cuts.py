@@ -8,11 +8,15 @@ No edit removes a line, so after each cut:
   - both folders have every text that has ever arrived, and a note that has arrived without zeros has got none;
   - both folders have the same notes.
 
+Then it cuts the power while bob joins a folder of many notes. After he has run `share` again, both users must have
+exactly the notes that ann wrote, and no pending item.
+
 The writers never flush, and only the host keeps the evidence. A cut loses the guest's page cache. It does not
 lose or reorder the writes that a disk has accepted.
 """
 import argparse
 import itertools
+import json
 import random
 import re
 import shlex
@@ -37,6 +41,8 @@ EDITS = [
     '{ cat "$note"; echo "$line"; } >.draft; mv .draft "$note"',  # saves by rename
 ]
 RECENT_NOTES = 8  # a user edits only its latest notes, so the edits of several boots meet
+JOINED_FOLDER = "archive"
+JOINED_NOTES = 600  # a join flushes them in three groups
 
 Notes = dict[str, str]  # the content, by the file's name
 
@@ -60,14 +66,16 @@ class Counts:
     zeroed: set[str] = field(default_factory=set)
     differing: set[str] = field(default_factory=set)
     failures_to_resume: int = 0
+    joins: int = 0
+    damaged_joins: int = 0
 
     def has_faults(self) -> bool:
-        return bool(self.lost or self.zeroed or self.differing or self.failures_to_resume)
+        return bool(self.lost or self.zeroed or self.differing or self.failures_to_resume or self.damaged_joins)
 
     def __str__(self) -> str:
         return (f"cuts: {self.cuts}, texts written: {self.written}, arrived: {len(self.arrived)}, lost: {len(self.lost)}, "
                 f"notes with zeros: {len(self.zeroed)}, notes that differ: {len(self.differing)}, "
-                f"failures to resume: {self.failures_to_resume}")
+                f"failures to resume: {self.failures_to_resume}, interrupted joins: {self.joins}, damaged: {self.damaged_joins}")
 
 
 class SharedFolder:
@@ -211,11 +219,81 @@ def cut_repeatedly(folder: SharedFolder, cuts: int) -> None:
             return
 
 
+def checksums(user: User) -> str:
+    """Of all files in the joined folder's notes, and so also of any that a join has left behind."""
+    return user.run_unseen(f"cd {JOINED_FOLDER}; find notes -type f -exec cksum {{}} + | sort -k 3")
+
+
+def set_up_join(guest: Guest) -> str:
+    """Ends with a clean shutdown, when only ann has the notes. Returns their checksums."""
+    guest.copy_disks("fresh", "disk")
+    guest.boot()
+    guest.create_repository(JOINED_FOLDER)
+
+    ann, bob = two_users(guest)
+    ann.run_unseen(f"mkdir -p {JOINED_FOLDER}/notes; "
+                   f'for n in $(seq {JOINED_NOTES}); do echo "- note $n" >{JOINED_FOLDER}/notes/$n.md; done')
+    for user in (ann, bob):
+        user.set_up_deploy_key(JOINED_FOLDER, JOINED_FOLDER)
+    ann.share(JOINED_FOLDER, JOINED_FOLDER)
+    written = checksums(ann)
+    guest.shut_down()
+    return written
+
+
+def cut_during_join(guest: Guest, chance: random.Random) -> None:
+    """The cut comes soon after the folder has a random number of names, of notes or of texts that await their flush."""
+    _, bob = two_users(guest)
+    bob.run_unseen(f"cd {JOINED_FOLDER}; setsid -f strata share git@localhost:{JOINED_FOLDER}.git --name {bob.machine} --yes "
+                   "</dev/null >../join.log 2>&1")
+    name_count = chance.randint(1, JOINED_NOTES)
+    bob.run_unseen(f'until [ "$(ls -A {JOINED_FOLDER}/notes 2>/dev/null | wc -l)" -ge {name_count} ]; do sleep 0.2; done')
+    time.sleep(chance.uniform(0, 1))
+    guest.cut_power()
+
+
+def faults_of_join(guest: Guest, written: str) -> Iterator[str]:
+    """Completes the join. Bob syncs first, so that ann gets whatever his replica has taken for an edit."""
+    ann, bob = two_users(guest)
+    answer = bob.attempt(f"cd {JOINED_FOLDER} && strata share git@localhost:{JOINED_FOLDER}.git --name {bob.machine} --yes")
+    if answer.code != 0:
+        yield f"the join does not resume:\n{answer.output}"
+        return
+
+    for user in (bob, ann):
+        user.run(f"strata -C {JOINED_FOLDER} sync")
+        differing = set(checksums(user).splitlines()) ^ set(written.splitlines())
+        if differing:
+            yield f"{user.name} has other notes than ann wrote: {sorted(differing)[:10]}"
+        pending = json.loads(user.run_unseen(f"strata -C {JOINED_FOLDER} pending --json 2>/dev/null"))["data"]["cases"]
+        if pending:
+            yield f"{user.name} has pending items: {pending!r:.300}"
+
+
+def cut_joins(guest: Guest, counts: Counts, chance: random.Random, joins: int) -> None:
+    written = set_up_join(guest)
+    guest.copy_disks("disk", "unjoined")
+    while counts.joins < joins:
+        guest.copy_disks("unjoined", "disk")
+        guest.boot()
+        cut_during_join(guest, chance)
+        guest.boot()
+        faults = list(faults_of_join(guest, written))
+        guest.cut_power()
+
+        counts.joins += 1
+        counts.damaged_joins += bool(faults)
+        for fault in faults:
+            print(f"    {fault}")
+        print(counts, flush=True)
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("work", type=Path, help="a directory for the disks and the logs")
     parser.add_argument("package", type=Path, help="the Debian package of strata")
-    parser.add_argument("--cuts", type=int, default=20)
+    parser.add_argument("--cuts", type=int, default=20, help="during edits")
+    parser.add_argument("--joins", type=int, default=4, help="the cuts during a join")
     parser.add_argument("--patience", type=int, default=PATIENCE_S, help="the seconds within which syncing must resume")
     parser.add_argument("--seed", type=int, default=random.randrange(10**6), help="of the edits and pauses; the timing still varies")
     args = parser.parse_args()
@@ -234,6 +312,8 @@ def main() -> int:
                 sys.exit("the folder does not sync, even before a cut")
             cut_repeatedly(folder, args.cuts)
             guest.cut_power()
+        if args.joins > 0:
+            cut_joins(guest, counts, chance, args.joins)
 
     print(f"{'FAILED' if counts.has_faults() else 'passed'}: {counts}")
     return int(counts.has_faults())
