@@ -99,7 +99,7 @@ static const struct st_local_row in_views[] = {
      "A client's links to skills; a cache of what Git ignores."},
     {"edited lent ignored-by-*", ST_OMIT, ST_NO_TEXT, "In a linked worktree: whether it has edits, what it has inherited, and what commits leave out."},
     {"marks/", ST_OMIT, ST_NO_TEXT, "Who has read a tracked file, and who is about to write it."},
-    {"lock exclude.lock busy writing ignoring-*/ *.new", ST_OMIT, ST_NO_TEXT, "Locks, and work in progress."},
+    {"lock exclude.lock busy writing creating ignoring-*/ *.new", ST_OMIT, ST_NO_TEXT, "Locks, and work in progress."},
     {0},
 };
 

@@ -152,7 +152,7 @@ void st_git_flush_refs(const char *repository)
     st_buf_add_item(&paths, st_str_of(st_path_in(git_dir, "refs/strata").text));
     if (st_is_directory(st_path_in(git_dir, "reftable").text))
         st_buf_add_item(&paths, st_str_of(st_path_in(git_dir, "reftable").text));
-    st_paths_flush(st_buf_str(&paths));
+    (void)st_paths_flush(st_buf_str(&paths));
 }
 
 void st_git_add_people(const struct st_git_remote *remote, const char *name, struct st_buf *script)

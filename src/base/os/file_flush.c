@@ -10,7 +10,7 @@
 #define FILE_SYSTEMS_MAX 8
 
 struct flush {
-    bool is_together;
+    bool is_together, has_failed;
     struct st_pathname folder; /* of the previous path */
     size_t count;
     dev_t devices[FILE_SYSTEMS_MAX];
@@ -38,13 +38,15 @@ static void flush_later(struct flush *flush, int *fd)
 static bool flush_one(struct flush *flush, const char *path)
 {
     ST_AUTO(st_fd_close) int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
-    if (fd < 0)
-        return errno != ENOENT && errno != ENOTDIR;
+    if (fd < 0 && (errno == ENOENT || errno == ENOTDIR))
+        return false;
 
-    if (flush->is_together && flush->count < FILE_SYSTEMS_MAX)
+    if (fd < 0)
+        flush->has_failed = true;
+    else if (flush->is_together && flush->count < FILE_SYSTEMS_MAX)
         flush_later(flush, &fd);
     else
-        (void)st_os_flush(fd, true);
+        flush->has_failed |= st_os_flush(fd, true) < 0;
     return true;
 }
 
@@ -59,7 +61,7 @@ static void flush_name(struct flush *flush, struct st_pathname path)
         continue;
 }
 
-void st_paths_flush(struct st_str paths)
+bool st_paths_flush(struct st_str paths)
 {
     size_t count = 0;
     for (struct st_str rest = paths; rest.n > 0; count++)
@@ -74,7 +76,8 @@ void st_paths_flush(struct st_str paths)
     }
 
     for (size_t i = 0; i < flush.count; i++) {
-        (void)st_os_flush_file_system(flush.fds[i]);
+        flush.has_failed |= st_os_flush_file_system(flush.fds[i]) < 0;
         st_fd_close(&flush.fds[i]);
     }
+    return !flush.has_failed;
 }

@@ -9,7 +9,7 @@
 #define ST_FLUSH_TOGETHER_MIN 32
 
 /* `paths` has absolute paths, each with a NUL. Flushes each file and its name, or the absence of that name.
- * Some file systems cannot flush, and the caller has no better way. So failures are ignored. */
-void st_paths_flush(struct st_str paths);
+ * False: a flush has failed. Some file systems cannot flush, so a caller that has no better way ignores that. */
+bool st_paths_flush(struct st_str paths);
 
 #endif

@@ -81,6 +81,12 @@ struct st_replace {
  * that is there. With `is_owner_only`, group and others get no permission. */
 enum st_code st_replace_prepare(const struct st_env *env, const char *path, struct st_str text,
                                 bool is_owner_only, struct st_replace *out, struct st_fault *fault);
+/* The same without the flush, which the caller owes. *stamp is that of the written file. */
+enum st_code st_replace_write(const struct st_env *env, const char *path, struct st_str text,
+                              bool is_owner_only, struct st_file_stamp *stamp,
+                              struct st_fault *fault);
+/* Gives the text beside `path` that name, unless something has it. 0, or a negative errno value. */
+int st_replace_create(const struct st_env *env, const char *beside, const char *path);
 /* Exchanges. Then `beside` has what was displaced (nothing when existed is false). */
 enum st_code st_replace_exchange(const struct st_env *env, const char *path, struct st_replace *r,
                                  struct st_fault *fault);

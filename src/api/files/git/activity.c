@@ -435,7 +435,7 @@ int st_git_activity(strata *s, struct st_git_activity **out)
 
     a->s = s;
     a->reflog = a->log = a->index.text = a->last_index.text = st_buf_new();
-    a->written_index.text = a->filtered.text = st_buf_new();
+    a->written_index.text = a->filtered.text = a->deleted.text = st_buf_new();
     st_git_init_at(&a->git, ST_GIT_FOR_RECORDS, s->files->root, &a->fault);
     st_git_position_load(s, &a->last);
     a->now = a->last;
@@ -495,8 +495,8 @@ void st_git_activity_close(strata *s)
     if (a == NULL)
         return;
 
-    struct st_git_listing *listings[] = {&a->index, &a->last_index, &a->written_index,
-                                         &a->filtered};
+    struct st_git_listing *listings[] = {&a->index, &a->last_index, &a->written_index, &a->filtered,
+                                         &a->deleted};
     for (size_t i = 0; i < sizeof listings / sizeof(struct st_git_listing *); i++) {
         st_buf_release(&listings[i]->text);
         (void)st_map_release(&listings[i]->offsets);

@@ -67,6 +67,7 @@ struct st_git_activity {
 
     struct st_buf reflog, log;
     struct st_git_listing index, last_index, written_index, filtered;
+    struct st_git_listing deleted; /* see st_git_observe_deleted() */
 };
 
 /* Starts Git only if it has acted. In the merge driver, the new commits include those of the upstream branch

@@ -110,17 +110,23 @@ int st_git_observe_deleted(strata *s, struct st_file_facts *files, size_t count)
     if (first == count || git_file_stamp(s, "index").inode == 0)
         return STRATA_OK;
 
-    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
-    struct st_map deleted = {0};
-    list_deleted(s, &paths);
-    for (struct st_str rest = st_buf_str(&paths); rest.n > 0;)
-        *st_map_at(&deleted, 0, st_take_until(&rest, '\0')) = 1;
+    /* The files were observed with the activity. It keeps the list for the next group of a large update. */
+    ST_ASSERT(s->files->git != NULL);
+    struct st_git_listing *deleted = &s->files->git->deleted;
+    if (!deleted->is_read) {
+        list_deleted(s, &deleted->text);
+        for (struct st_str rest = st_buf_str(&deleted->text); rest.n > 0;)
+            *st_map_at(&deleted->offsets, 0, st_take_until(&rest, '\0')) = 1;
+        deleted->is_read = true;
+    }
+    if (deleted->text.failed || deleted->offsets.failed)
+        return st_lib_no_memory(s);
 
     int code = STRATA_OK;
     for (struct st_file_facts *f = files + first; code == STRATA_OK && f < files + count; f++)
-        if (is_received(f) && st_map_get(&deleted, 0, st_str_of(f->path)) != 0)
+        if (is_received(f) && st_map_get(&deleted->offsets, 0, st_str_of(f->path)) != 0)
             code = has_only_committed_text(s, f->path, &f->git.was_deleted);
-    return st_map_release(&deleted) && !paths.failed ? code : st_lib_no_memory(s);
+    return code;
 }
 
 /* --- the index -------------------------------------------------------------------------------- */

@@ -50,8 +50,10 @@ struct st_tracked {
     char path[ST_PATH_SIZE]; /* of the file; set before the file is touched */
     struct st_buf file;      /* its content, as last read or written */
     struct st_file_stamp stamp;
-    struct st_file_ops ops;     /* not written yet */
-    bool failed;                /* memory ran out while they were collected */
+    struct st_file_stamp
+        prepared;           /* of its text, if that waits beside it (disk/creating.h); else all 0 */
+    struct st_file_ops ops; /* not written yet */
+    bool failed;            /* memory ran out while they were collected */
     struct st_save_header save; /* of those; whoever collects edits sets the checksum */
     const char *author;
     struct st_file_writer writer;
