@@ -276,7 +276,8 @@ static bool may_be_gone(const struct removal_review *v, const struct st_file_rem
     return removal->deleted_ms != 0 || removal->line_count >= lines_min;
 }
 
-static int observe_removal(struct removal_review *v, size_t index)
+/* An earlier deletion only counts towards the loss of its folders. Unless `reads_earlier`, it is taken for lost. */
+static int observe_removal(struct removal_review *v, size_t index, bool reads_earlier)
 {
     struct st_file_removal *removal = &v->found.list[index];
     struct st_removal_texts *texts = &v->texts[index];
@@ -292,6 +293,12 @@ static int observe_removal(struct removal_review *v, size_t index)
         removal->adds_binary && (file->fate != ST_FATE_NEW || removal->line_count > 0);
     if (!may_be_zeroed && !may_be_gone(v, removal))
         return STRATA_OK;
+
+    if (!file->is_fresh && !reads_earlier) {
+        file->fate = ST_FATE_DELETED;
+        file->lines = (struct st_line_loss){.had = 1, .removed = 1, .missing = 1};
+        return STRATA_OK;
+    }
 
     int code = st_removal_texts_read(v->s, removal, texts);
     if (code == STRATA_NOT_FOUND) /* an operator has dropped that version, so nobody misses it */
@@ -324,12 +331,26 @@ static void observe_other_files(struct removal_review *v)
     }
 }
 
-static bool any_is_large(const struct removal_review *v)
+static bool any_is_large(const struct removal_review *v, size_t first)
 {
-    for (size_t i = 0; i < v->found.count; i++)
+    for (size_t i = first; i < v->found.count; i++)
         if (v->files[i].reason != NULL)
             return true;
     return false;
+}
+
+/* A move may have left thousands of earlier deletions. So they are read only if they could be part of a large one. */
+static int judge_without_search(struct removal_review *v)
+{
+    if (!st_removals_judge(v->files, v->file_count))
+        return st_lib_no_memory(v->s);
+    if (!any_is_large(v, v->fresh_count))
+        return STRATA_OK;
+
+    int code = STRATA_OK;
+    for (size_t i = v->fresh_count; code == STRATA_OK && i < v->found.count; i++)
+        code = observe_removal(v, i, true);
+    return st_removals_judge(v->files, v->file_count) ? code : st_lib_no_memory(v->s);
 }
 
 /* The search may read every file. So it runs only if the removal would be large without it. */
@@ -344,7 +365,7 @@ static int judge(struct removal_review *v)
     int code = STRATA_OK;
     bool may_be_large = false;
     for (size_t i = 0; code == STRATA_OK && i < count; i++) {
-        code = observe_removal(v, i);
+        code = observe_removal(v, i, false);
         may_be_large |= v->files[i].lines.removed > 0 || v->files[i].lines.is_zeroed;
     }
     if (code != STRATA_OK || !may_be_large)
@@ -352,10 +373,9 @@ static int judge(struct removal_review *v)
 
     v->file_count = count;
     observe_other_files(v);
-    if (!st_removals_judge(v->files, v->file_count))
-        return st_lib_no_memory(v->s);
-    if (!any_is_large(v))
-        return STRATA_OK;
+    code = judge_without_search(v);
+    if (code != STRATA_OK || !any_is_large(v, 0))
+        return code;
 
     code = st_removals_search_files(v->s, ST_SEARCH_ALL, v->texts, count);
     for (size_t i = 0; i < count; i++)
@@ -485,7 +505,7 @@ static int review(struct removal_review *v)
                             st_removal_widen_to_skill(v->files, v->found.count);
     if (is_work_on_skill && v->meant_ms == 0)
         v->meant_ms = v->now_ms;
-    if (loses_most_links || any_is_large(v))
+    if (loses_most_links || any_is_large(v, 0))
         code = report(v);
 
     /* Otherwise the next deletion without a lock would add up with these. */
