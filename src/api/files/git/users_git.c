@@ -7,14 +7,16 @@
 
 #define RUNNING_MS_MAX (5 * 60 * 1000)
 #define JUST_BEGUN_MS  2000
-/* Looking costs a call for each process of the machine. Git needs longer than this before it changes a file. */
+/* Looking costs a call for each process of the machine. Git needs longer than this before it changes a file,
+ * and one more millisecond to read so many entries of its index. */
 #define LOOK_PERIOD_MS 5
+#define ENTRIES_PER_MS 2000
 
 static struct st_running_git find(strata *s)
 {
     struct st_files *f = s->files;
     uint64_t now_ms = st_clock_ms(ST_CLOCK_AWAKE);
-    if (now_ms - f->running_git_seen_ms < LOOK_PERIOD_MS)
+    if (now_ms - f->running_git_seen_ms < LOOK_PERIOD_MS + f->registry.count / ENTRIES_PER_MS)
         return f->running_git;
 
     /* A job or a task's worktree may be gone in a minute, and its edits with it. */
