@@ -369,6 +369,30 @@ static int skip_for_rebase(strata *s, bool must_update)
     return STRATA_OK;
 }
 
+static bool is_settled_file(const struct st_file_entry *e)
+{
+    return e->kind == ST_ENTRY_FILE && st_entry_unchanged(e, &e->stamp);
+}
+
+static bool needs_look(strata *s, unsigned flags, uint64_t boot_us, const struct st_file_entry *e)
+{
+    return entry_dirty(s, flags, boot_us, e) || has_waiting_commit(s, flags, e);
+}
+
+/* Most changes show in a folder or in a file that was just written. Those are few, so they come first. */
+static bool has_dirty_entry(strata *s, unsigned flags)
+{
+    const struct st_file_list *r = &s->files->registry;
+    uint64_t boot_us = s->log.env->boot_time_us(s->log.env->ctx);
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (!is_settled_file(e) && needs_look(s, flags, boot_us, e))
+            return true;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (is_settled_file(e) && needs_look(s, flags, boot_us, e))
+            return true;
+    return false;
+}
+
 static int update_once(strata *s, unsigned flags, bool *again)
 {
     const struct st_file_list *r = &s->files->registry;
@@ -382,10 +406,7 @@ static int update_once(strata *s, unsigned flags, bool *again)
     bool dirty = scans(flags) && (st_git_head_mark(s) != r->git_mark || st_git_has_acted(s));
     dirty = dirty || rules_have_changed(s, flags) || st_memory_folders_are_due(s);
     dirty = dirty || (scans(flags) && st_git_staging_is_due(s));
-    uint64_t boot_us = s->log.env->boot_time_us(s->log.env->ctx);
-    for (size_t i = 0; !dirty && i < r->count; i++)
-        dirty = entry_dirty(s, flags, boot_us, &r->list[i]) ||
-                has_waiting_commit(s, flags, &r->list[i]);
+    dirty = dirty || has_dirty_entry(s, flags);
     if (!dirty && !look(s, flags).moved && !st_late_writes_due(s))
         return STRATA_OK;
     /* Receive first, so that lines which Git has put into a tracked file are known. */
