@@ -6,14 +6,12 @@
  */
 #include "engine/sync/sync_internal.h"
 
+#include "base/git/git_import.h"
 #include "base/util/text_scan.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-
-/* Bounds the memory of a large publication. Bytes. */
-#define SCRIPT_SIZE_MAX ((size_t)4 * 1024 * 1024)
 
 /* Git keeps a received pack only if it has so many objects (transfer.unpackLimit). Otherwise the server
  * compresses the blobs again, and searches them for deltas for each copy that fetches them. */
@@ -98,7 +96,8 @@ enum st_code st_publication_add_piece(struct st_publication *k, struct st_piece 
 
     piece.id[0] = '\0';
     enum st_code code = st_catalog_add(&k->next, &piece, 1, &y->fault);
-    return code == ST_OK && k->script.n >= SCRIPT_SIZE_MAX ? store_blobs(k) : code;
+    bool is_full = k->script.n >= st_git_import_size(y->blobs_size);
+    return code == ST_OK && is_full ? store_blobs(k) : code;
 }
 
 /* --- the commit ------------------------------------------------------------------------------- */

@@ -1,7 +1,7 @@
 /*
  * publish_pieces.c - what is new of a log as pieces, in blobs.
  *
- * Published records never change. New records become one piece for each segment and megabyte. If a segment has
+ * Published records never change. New records become new pieces, each within one segment. If a segment has
  * many small pieces, they are joined. So its listing stays short, and no byte is stored more than a
  * few times.
  */
@@ -13,7 +13,7 @@
 #include <sys/param.h>
 
 /* Git and each receiver hold a whole piece in memory. So a new one ends after so many bytes. */
-#define PIECE_SIZE_ENOUGH ((uint64_t)1024 * 1024)
+#define PIECE_SIZE_ENOUGH ((uint64_t)512 * 1024)
 
 struct reading {
     struct st_publication *k;

@@ -10,7 +10,7 @@
 
 /* Large pieces have little in common. The search for deltas among them would take most of the time
  * and memory of a first sync. */
-#define NO_DELTAS "core.bigFileThreshold=1m"
+#define NO_DELTAS "core.bigFileThreshold=256k"
 
 static enum st_code push_failed(struct st_sync *y, const char *ref, const struct st_git_call *call)
 {

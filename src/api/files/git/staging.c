@@ -8,12 +8,11 @@
 #include "api/files/git/users_git.h"
 #include "api/files/list/followed_links.h"
 #include "api/files/versions/presence.h"
+#include "base/git/git_import.h"
 #include "base/os/path_names.h"
 
 /* Git unpacks a pack with fewer objects than this (transfer.unpackLimit). */
 #define PACKED_FILES_MIN 100
-/* Files that go into one pack are read into memory first. Bytes. */
-#define PACK_INPUT_SIZE ((size_t)4 * 1024 * 1024)
 
 /* A list of changes for the index has one of these in front of each path, and a NUL behind it. */
 #define TO_ADD    "+"
@@ -109,21 +108,23 @@ void st_git_repair_index(struct st_git_activity *a)
     note_unstaged(a);
 }
 
-/* `git update-index` writes and flushes an object file for each content that Git lacks. One pack for all
- * takes a tenth of that time. A failure here only loses that saving. */
+/* `git update-index` writes and flushes an object file for each content that Git lacks. Packs
+ * take a tenth of that time. A failure here only loses that saving. */
 static void pack_contents(strata *s, struct st_str paths)
 {
     ST_AUTO(st_buf_release) struct st_buf file = st_buf_new(), stream = st_buf_new();
     const char *const args[] = {"fast-import", "--quiet", "--depth=0", NULL};
     /* Git sets up zlib for each blob. Without this, glibc gives that memory back to the system each time. */
     const char *const environment[] = {"MALLOC_TOP_PAD_=1048576", NULL};
+    uint64_t total_size = 0;
     while (paths.n > 0) {
         struct st_pathname path = st_path_in(s->files->root, "%s", st_take_until(&paths, '\0').p);
         if (st_files_read(s, path.text, &file, NULL) == STRATA_OK) {
             st_buf_printf(&stream, "blob\ndata %zu\n", file.n);
             st_buf_add_str(&stream, st_buf_str(&file));
+            total_size += file.n;
         }
-        if (paths.n > 0 && stream.n < PACK_INPUT_SIZE)
+        if (paths.n > 0 && stream.n < st_git_import_size(total_size))
             continue;
 
         struct st_git_call call = {args, environment, .input = st_buf_str(&stream)};

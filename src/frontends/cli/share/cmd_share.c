@@ -586,6 +586,12 @@ static int look_and_share(struct share *sh)
                         json_array_size(steps) > 0 ? "Nothing was done (--dry-run)."
                                                    : "The setup is complete.");
 
+    /* Only the JSON answer has these lists once more, and those of a large folder take much memory. */
+    if (!c->json) {
+        (void)json_array_clear(json_object_get(sh->files, "leaves"));
+        (void)json_array_clear(json_object_get(sh->files, "arrives"));
+    }
+
     status = json_array_size(steps) > 0 ? ask(sh, lacks_public_answer) : 0;
     (void)fflush(stdout);
     begin_progress(sh);

@@ -137,11 +137,11 @@ has_joined_without_edits() {
     has_joined_without_edits
 }
 
-@test "a large share sends its records in pieces of about a megabyte" {
+@test "a large share sends its records in small pieces" {
     notes a/notes 30 4000
     create
     git -C hub cat-file --batch-all-objects --batch-check='%(objectsize)' | sort -n >sizes
-    (($(awk '{ sum += $1 } END { print sum }' sizes) > 3000000 && $(tail -1 sizes) < 1500000))
+    (($(awk '{ sum += $1 } END { print sum }' sizes) > 3000000 && $(tail -1 sizes) < 1000000))
     join
     diff -r -x .git a b
 }
