@@ -6,20 +6,18 @@
  */
 #include "engine/sync/sync_internal.h"
 
+#include "base/git/git_import.h"
 #include "base/util/text_scan.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Bounds the memory of a large publication. Bytes. */
-#define SCRIPT_SIZE_MAX ((size_t)8 * 1024 * 1024)
-
 /* Git keeps a received pack only if it has so many objects (transfer.unpackLimit). Otherwise the server
  * compresses the blobs again, and searches them for deltas for each copy that fetches them. */
 #define PACK_OBJECTS_MIN 100
-/* For less, that costs no more than the padding. Bytes. */
-#define PADDED_SIZE_MIN ((uint64_t)4 * 1024 * 1024)
+/* For less, that costs little, and is better than one more pack in each repository. Bytes. */
+#define PADDED_SIZE_MIN ((uint64_t)256 * 1024)
 
 enum { COMMIT_MARK = 1, MANIFEST_MARK, FIRST_PIECE_MARK };
 
@@ -98,7 +96,8 @@ enum st_code st_publication_add_piece(struct st_publication *k, struct st_piece 
 
     piece.id[0] = '\0';
     enum st_code code = st_catalog_add(&k->next, &piece, 1, &y->fault);
-    return code == ST_OK && k->script.n >= SCRIPT_SIZE_MAX ? store_blobs(k) : code;
+    bool is_full = k->script.n >= st_git_import_size(y->blobs_size);
+    return code == ST_OK && is_full ? store_blobs(k) : code;
 }
 
 /* --- the commit ------------------------------------------------------------------------------- */
