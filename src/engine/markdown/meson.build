@@ -28,6 +28,7 @@ library_sources += files(
   'task_line.c',
   'task_listed.c',
   'task_named_headings.c',
+  'task_numbers.c',
   'task_plan.c',
   'task_sections.c',
   'task_stages.c',

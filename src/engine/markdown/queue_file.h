@@ -74,8 +74,9 @@ struct st_file_task {
     size_t line, section;
     struct st_str seq; /* its mark; "": it has none */
     enum st_task_fate fate;
-    struct st_str number; /* "57" */
-    bool stray;           /* it was typed below a heading that is not meant for tasks */
+    struct st_str number;  /* "57" */
+    bool stray;            /* it was typed below a heading that is not meant for tasks */
+    bool awaits_new_entry; /* a changed field names the number of a line that is no task yet */
 };
 
 /* A zeroed one is empty. It borrows its text. */

@@ -9,7 +9,7 @@
 #include "engine/causal/task.h"
 #include "engine/markdown/queue_file.h"
 
-enum scope { OLD_TEXT, OLD_HEADING, HEADING, CHOSEN };
+enum scope { OLD_TEXT, OLD_NESTED, OLD_HEADING, HEADING, CHOSEN };
 
 struct file_comparison {
     struct st_queue_file *f;
@@ -224,9 +224,15 @@ static bool was_text(const struct st_queue_file *base, const struct st_file_line
 static void list_other_text(struct file_comparison *c, struct st_buf *outside)
 {
     const struct st_queue_file *base = &c->base->file;
-    for (size_t i = 0; i < base->line_count; i++)
-        if (was_text(base, &base->lines[i]))
-            *st_map_at(&c->seen, OLD_TEXT, st_line_trim(base->lines[i].text)) = true;
+    for (size_t i = 0; i < base->line_count; i++) {
+        const struct st_file_line *line = &base->lines[i];
+        if (!was_text(base, line))
+            continue;
+
+        *st_map_at(&c->seen, OLD_TEXT, st_line_trim(line->text)) = true;
+        if (line->read != NULL && line->read->depth > 1)
+            *st_map_at(&c->seen, OLD_NESTED, st_line_trim(line->text)) = true;
+    }
 
     for (size_t i = 0; i < c->f->line_count; i++) {
         const struct st_file_line *line = &c->f->lines[i];
@@ -257,17 +263,46 @@ static struct st_listed changed_fields(const struct st_listed *now, const struct
     return changed;
 }
 
-static void apply_fields(struct st_md *md, const struct st_listed *changed,
-                         struct st_task_line *line)
+/* What a tag calls the task that a field of `task` names. "": it is a new line, which has no such name yet. */
+static struct st_str name_in_tag(struct file_comparison *c, const struct st_file_task *task,
+                                 struct st_str name)
+{
+    struct st_plan *plan = &c->f->plan;
+    struct st_plan_entry entry = st_plan_entry(plan, (size_t)(task - c->f->tasks), name);
+    if (entry.task != NULL)
+        return c->f->tasks[entry.task - plan->tasks].number;
+    return entry.unclear.n > 0 ? entry.unclear : name;
+}
+
+static void apply_depends(struct file_comparison *c, struct st_file_task *task, struct st_str field,
+                          struct st_task_line *line)
+{
+    struct st_buf depends = st_buf_new();
+    st_buf_add_str(&depends, line->depends);
+    for (struct st_str names = st_word_names(c->md, field), name;
+         st_task_line_next(&names, &name);) {
+        name = name_in_tag(c, task, name);
+        task->awaits_new_entry |= name.n == 0;
+        if (name.n > 0)
+            st_buf_printf(&depends, ",%.*s", (int)name.n, name.p);
+    }
+    line->depends = st_md_keep(c->md, &depends);
+}
+
+static void apply_fields(struct file_comparison *c, struct st_file_task *task,
+                         const struct st_listed *changed, struct st_task_line *line)
 {
     struct st_task_line filled = *line;
-    st_listed_fill(md, changed, &filled);
+    st_listed_fill(c->md, changed, &filled);
     line->agent = filled.agent;
     line->parent = filled.parent;
     line->priority = filled.priority;
-    if (changed->fields[ST_FIELD_DEPENDS].n > 0) {
-        struct st_str names = st_word_names(md, changed->fields[ST_FIELD_DEPENDS]);
-        line->depends = st_md_join(md, line->depends, ",", names);
+    if (changed->fields[ST_FIELD_DEPENDS].n > 0)
+        apply_depends(c, task, changed->fields[ST_FIELD_DEPENDS], line);
+    if (changed->fields[ST_FIELD_PARENT].n > 0) {
+        /* A name that fits no task is reported. */
+        struct st_str parent = name_in_tag(c, task, filled.parent);
+        line->parent = parent.n > 0 ? parent : ST_STR("a new entry");
     }
 }
 
@@ -302,7 +337,6 @@ static void complete_edit(struct file_comparison *c, struct st_edit *edit, struc
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     struct st_file_task *task = &c->f->tasks[edit->number - 1];
     struct st_task_line before, line;
-    st_task_line_seq(edit->before, &task->number);
     task->fate = ST_FATE_KNOWN;
     if (!st_task_line_parse(edit->before, &before_text, &before) ||
         !st_task_line_parse(edit->after, &text, &line))
@@ -310,7 +344,7 @@ static void complete_edit(struct file_comparison *c, struct st_edit *edit, struc
 
     struct st_listed changed =
         changed_fields(task->listed, st_queue_version_task(c->base, task->number)->listed);
-    apply_fields(c->md, &changed, &line);
+    apply_fields(c, task, &changed, &line);
     apply_state(c, task, changed.fields[ST_FIELD_STATUS], &before, &line);
 
     struct st_buf after = st_buf_new();
@@ -319,12 +353,14 @@ static void complete_edit(struct file_comparison *c, struct st_edit *edit, struc
     edit->kind = st_str_equal(edit->before, edit->after) ? ST_EDIT_KEPT : ST_EDIT_CHANGED;
 }
 
-/* When a task's line is deleted, the items of its notes may look like tasks. They stay text. */
+/* When a task's line is deleted, the items of its notes may look like tasks. They stay text. But
+ * a numbered line of the file becomes a task when it gets a status. */
 static void mark_new(struct file_comparison *c, struct st_file_task *task)
 {
     struct st_str text = st_line_trim(c->f->lines[task->line].text);
     bool is_bare = task->seq.n == 0 && st_queue_file_box(c->f, task) == NULL;
-    if (task->planned->item.key == NULL || (is_bare && st_map_get(&c->seen, OLD_TEXT, text)))
+    enum scope old = c->f->lines[task->line].read->is_entry ? OLD_NESTED : OLD_TEXT;
+    if (task->planned->item.key == NULL || (is_bare && st_map_get(&c->seen, old, text)))
         return;
     task->fate = ST_FATE_NEW;
     struct st_str heading = c->f->sections[task->section].words;
@@ -334,6 +370,11 @@ static void mark_new(struct file_comparison *c, struct st_file_task *task)
 /* The edits keep only what concerns the shown tasks. */
 static void sort_edits(struct file_comparison *c, struct st_edits *edits)
 {
+    /* A field may name a later line, so all lines get their numbers first. */
+    for (const struct st_edit *edit = edits->list; edit < edits->list + edits->count; edit++)
+        if (edit->kind != ST_EDIT_ADDED && edit->number != 0)
+            st_task_line_seq(edit->before, &c->f->tasks[edit->number - 1].number);
+
     size_t count = 0;
     edits->changes = 0;
     for (size_t i = 0; i < edits->count; i++) {

@@ -413,6 +413,16 @@ static void add_new_fields(struct sorting *s, const struct st_file_task *task)
         add_new_dependency(c, entity, resolve(s, task, item->links[i]));
 }
 
+/* st_queue_file_compare() has left these out, because a new line gets its key only here. */
+static void add_new_entries(struct sorting *s, const struct st_file_task *task)
+{
+    const strata_task_item *item = &task->planned->item;
+    for (size_t i = 0; i < item->link_count; i++)
+        if (strcmp(item->links[i].kind, "depends") == 0)
+            add_new_dependency(s->call, st_queue_entity(s->call, task->number),
+                               resolve(s, task, item->links[i]));
+}
+
 void st_queue_file_new_tasks(struct st_view_call *c, struct st_queue_file *f,
                              struct st_queue_origin origin, struct st_new_tasks *out)
 {
@@ -441,6 +451,9 @@ void st_queue_file_new_tasks(struct st_view_call *c, struct st_queue_file *f,
             sort_line(&s, &f->tasks[i]);
     for (size_t i = 0; c->code == ST_OK && i < out->count; i++)
         fill_item(&s, &out->list[i], &out->items[i]);
+    for (size_t i = 0; c->code == ST_OK && i < f->task_count; i++)
+        if (f->tasks[i].awaits_new_entry)
+            add_new_entries(&s, &f->tasks[i]);
 
     /* A file with a marker shows what some replica has recorded. */
     bool is_own_text = origin.is_adopted_now && f->marker_count == 0;

@@ -17,6 +17,7 @@ struct numbered_entry {
     size_t end;
     size_t margin; /* the first line that Markdown puts outside of the item; or `end` */
     bool has_status, has_known_status;
+    bool has_nested_status; /* it is an item within this one, so it cannot be a heading's */
 };
 
 static bool is_top_level(const struct st_md_line *l)
@@ -58,31 +59,34 @@ static struct numbered_entry read_entry(const struct st_md *md, size_t first)
         if (l->depth <= direct_depth && st_field_status(l, &status)) {
             e.has_status = true;
             e.has_known_status |= st_word_known_state(status) != NULL;
+            e.has_nested_status |= l->depth == 2;
         }
     }
     return e;
 }
 
-/* Steps have numbers too. A single status behind them is that of their heading, and "Status: 404" is none. */
+/* Steps have numbers too. A single status behind them is that of their heading, and "Status: 404" is none.
+ * But items that Strata has given a `seq` are no steps. */
 static bool lists_entries(const struct st_md *md, size_t first, size_t end)
 {
     size_t numbered_count = 0, status_count = 0;
-    bool names_state = false;
+    bool names_state = false, has_task = false;
     for (size_t i = first; i < end; i++) {
         if (!is_numbered(&md->lines[i]))
             continue;
 
         struct numbered_entry e = read_entry(md, i);
         bool is_rendered = st_text_find(md->lines[i].text, "[seq:") != NULL;
-        numbered_count += !is_rendered || e.has_status;
+        numbered_count++;
+        has_task |= is_rendered || e.has_nested_status;
         status_count += e.has_status;
         names_state |= e.has_known_status;
     }
 
     bool is_below_task =
         md->lines[first].kind == ST_MD_HEADING && st_heading_is_named_like_a_task(md, first);
-    bool stands_alone = numbered_count == 1 && !is_below_task;
-    return names_state && (status_count > 1 || stands_alone);
+    bool are_steps = is_below_task || (numbered_count > 1 && !has_task);
+    return names_state && (status_count > 1 || !are_steps);
 }
 
 static void mark_entry(struct st_md *md, size_t first)

@@ -91,19 +91,14 @@ static const char *unique_key(struct st_plan *p, enum key_scope scope, struct st
 
 /* --- tasks ------------------------------------------------------------------------------------ */
 
-/* The number of "3. [ ] title"; otherwise "". */
-static struct st_str list_number(const struct st_md_line *l)
-{
-    return st_word_label((struct st_str){l->source.p, (size_t)(l->text.p - l->source.p)});
-}
-
 static struct st_str state_of(struct st_plan *p, size_t i, const struct st_task_line *line)
 {
     const struct st_listed *t = &p->list.tasks[i];
     const struct st_md_line *l = &p->md.lines[t->first];
     struct st_str title = line->title, number = st_take_until(&title, ' ');
-    bool numbered = list_number(l).n > 0 || (st_text_trim(number, "0123456789.").n == 0 &&
-                                             st_text_find(number, ".") != NULL);
+    bool numbered =
+        st_plan_list_number(p, i).n > 0 ||
+        (st_text_trim(number, "0123456789.").n == 0 && st_text_find(number, ".") != NULL);
     /* In a numbered plan, [-] marks the step that is under way. */
     if (numbered && st_text_starts(st_text_trim(l->text, "\\"), "[-]"))
         return ST_STR("in_progress");
@@ -192,7 +187,7 @@ static void identify(struct st_plan *p, size_t i, const struct st_task_line *lin
     link_former_key(p, i, by_label ? title_key(p, t, line->title) : key);
     task->label = key.n > 0 ? lowered(p, key) : st_word_label(words);
     if (task->label.n == 0)
-        task->label = list_number(&p->md.lines[t->first]);
+        task->label = st_plan_list_number(p, i);
     if (t->parent != 0 && key.n == 0 && task->label.n > 0 && p->tasks[t->parent - 1].label.n > 0 &&
         p->list.tasks[t->parent - 1].parent == 0 && st_text_trim(task->label, "0123456789").n == 0)
         task->label = st_md_join(&p->md, p->tasks[t->parent - 1].label, ".", task->label);
@@ -201,6 +196,8 @@ static void identify(struct st_plan *p, size_t i, const struct st_task_line *lin
     name_task(p, i, task->label);
     name_task(p, i, line->seq);
     name_task(p, i, words);
+    if (p->is_queue)
+        st_plan_note_numbers(p, i, line, words);
 }
 
 static const char *too_long(struct st_plan *p)
@@ -276,11 +273,11 @@ void st_plan_add_dependency(struct st_planned *from, struct st_planned *on)
 
 /* Among the subtasks of 2, "1" means 2.1 if that comes earlier. But a list that writes "2.1" in
  * its titles also does so in its dependencies. */
-static struct st_planned *dependency(struct st_plan *p, size_t i, struct st_str name)
+static struct st_planned *earlier_sibling(struct st_plan *p, size_t i, struct st_str name)
 {
     struct st_str outer = st_plan_outer_label(st_text_cut(p->tasks[i].label, LABEL_SIZE_MAX));
     if (outer.n == 0)
-        return named(p, i, name);
+        return NULL;
 
     /* This runs for each dependency, and the title may list thousands. So it reads only the start. */
     const struct st_listed *t = &p->list.tasks[i];
@@ -288,7 +285,7 @@ static struct st_planned *dependency(struct st_plan *p, size_t i, struct st_str 
     bool in_full =
         p->md.lines[t->first].kind == ST_MD_ITEM && st_plan_outer_label(st_word_label(start)).n > 0;
     struct st_planned *sibling = in_full ? NULL : named(p, i, st_md_join(&p->md, outer, ".", name));
-    return sibling != NULL && sibling < &p->tasks[i] ? sibling : named(p, i, name);
+    return sibling != NULL && sibling < &p->tasks[i] ? sibling : NULL;
 }
 
 /* The plan knows only the first line with a number, and not the numbers that lines were written with.
@@ -304,14 +301,25 @@ static bool is_left_to_queue(const struct st_planned *from, const struct st_plan
     return is_number && other->has_seq && !is_own_group;
 }
 
+enum names_in { IN_TAG, IN_DEPENDS_FIELD, IN_BLOCKS_FIELD };
+
 /* Returns whether all the names are in this file. Others may be keys in the workspace. */
-static bool link_names(struct st_plan *p, size_t i, struct st_str names, bool blocks)
+static bool link_names(struct st_plan *p, size_t i, struct st_str names, enum names_in place)
 {
-    bool all = true;
+    bool all = true, blocks = place == IN_BLOCKS_FIELD;
     for (struct st_str name; st_task_line_next(&names, &name);) {
-        struct st_planned *other = dependency(p, i, name);
+        struct st_planned *other = earlier_sibling(p, i, name);
+        struct st_plan_entry entry = {0};
+        if (other == NULL && place != IN_TAG)
+            entry = st_plan_entry(p, i, name);
+        if (entry.unclear.n > 0)
+            name = entry.unclear;
+        if (other == NULL)
+            other = entry.task != NULL ? entry.task : named(p, i, name);
+
         all = all && other != NULL;
-        if (p->is_queue && !blocks && is_left_to_queue(&p->tasks[i], other, name)) {
+        bool may_be_left = p->is_queue && !blocks && entry.task == NULL;
+        if (may_be_left && is_left_to_queue(&p->tasks[i], other, name)) {
             add_link(&p->tasks[i], ST_LINK_UNCLEAR,
                      keep(p, st_text_cut(name, STRATA_NAME_SIZE_MAX)));
             continue;
@@ -343,7 +351,8 @@ static void link_field(struct st_plan *p, size_t i, enum st_task_field field)
     bool blocks = field == ST_FIELD_BLOCKS, whole = true;
     for (struct st_str rest = text, name; whole && st_task_line_next(&rest, &name);)
         whole = named(p, i, name) != NULL;
-    if (link_names(p, i, whole ? text : st_word_names(&p->md, text), blocks))
+    if (link_names(p, i, whole ? text : st_word_names(&p->md, text),
+                   blocks ? IN_BLOCKS_FIELD : IN_DEPENDS_FIELD))
         return;
     p->list.left_out[t->end - 1] =
         blocks ? "`Blocks` names no task of this file" : unknown_dependency(p);
@@ -354,6 +363,9 @@ static struct st_planned *parent_of(struct st_plan *p, size_t i)
 {
     const struct st_planned *task = &p->tasks[i];
     size_t around = p->list.tasks[i].parent;
+    struct st_plan_entry entry = st_plan_entry(p, i, p->list.tasks[i].fields[ST_FIELD_PARENT]);
+    if (entry.task != NULL || entry.unclear.n > 0)
+        return entry.task;
     if (task->parent.n > 0)
         return named(p, i, task->parent);
     return around != 0 ? &p->tasks[around - 1] : named(p, i, st_plan_outer_label(task->label));
@@ -378,6 +390,8 @@ static void link_parent(struct st_plan *p, size_t i)
     task->item.parent = parent != NULL && parent != task ? parent->item.key : task->parent.p;
     if (p->is_queue && parent == NULL && p->list.tasks[i].fields[ST_FIELD_PARENT].n > 0)
         keep_in_notes(&p->list.tasks[i], "Parent", task->parent);
+    if (st_plan_entry(p, i, p->list.tasks[i].fields[ST_FIELD_PARENT]).unclear.n > 0)
+        task->item.parent = NULL;
     if (parent != NULL && parent != task && parent->item.key != NULL)
         task->outer = parent;
     if (parent == NULL || parent->label.n == 0 ||
@@ -391,7 +405,7 @@ static void link_parent(struct st_plan *p, size_t i)
 
 static void link_dependencies(struct st_plan *p, size_t i)
 {
-    if (!link_names(p, i, p->tasks[i].depends, false))
+    if (!link_names(p, i, p->tasks[i].depends, IN_TAG))
         p->list.left_out[p->list.tasks[i].first] = unknown_dependency(p);
     link_field(p, i, ST_FIELD_DEPENDS);
     link_field(p, i, ST_FIELD_BLOCKS);
@@ -489,7 +503,8 @@ void st_plan_read(struct st_plan *p)
         st_plan_link_order(p);
     if (!p->md.failed)
         finish_items(p);
-    p->md.failed = p->md.failed || p->names.failed || p->keys.failed || p->by_key.failed;
+    p->md.failed =
+        p->md.failed || p->names.failed || p->keys.failed || p->by_key.failed || p->numbers.failed;
 }
 
 void st_plan_release(struct st_plan *p)
@@ -500,6 +515,7 @@ void st_plan_release(struct st_plan *p)
     st_map_release(&p->names);
     st_map_release(&p->keys);
     st_map_release(&p->by_key);
+    st_map_release(&p->numbers);
     st_task_list_release(&p->list);
     st_md_release(&p->md);
     *p = (struct st_plan){0};

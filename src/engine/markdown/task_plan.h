@@ -42,6 +42,10 @@ struct st_planned {
     bool in_order;              /* it has a place in the order, and waits only for earlier ones */
     bool has_wave;              /* a wave of Kiro lists it */
     struct st_buf links;        /* of struct strata_task_link */
+
+    /* For task_numbers.c: */
+    bool is_numbered;
+    size_t count_of_ones; /* how many items in a row, up to this one, are written as "1." */
 };
 
 /* A zeroed plan is empty. All strings live until st_plan_release(). */
@@ -60,15 +64,33 @@ struct st_plan {
     bool has_order;           /* the file, its tool or the caller has ordered some tasks */
     bool contradicts;         /* its dependencies rule out the order that its structure gives */
 
-    struct st_map names;  /* in the scope of a section, or 0 for the file: a task, from 1 */
-    struct st_map keys;   /* how often each has occurred, in a key_scope */
-    struct st_map by_key; /* a task, from 1 */
-    size_t step_count;    /* tasks with an id of Spec Kit */
+    struct st_map names;   /* in the scope of a section, or 0 for the file: a task, from 1 */
+    struct st_map keys;    /* how often each has occurred, in a key_scope */
+    struct st_map by_key;  /* a task, from 1 */
+    struct st_map numbers; /* of a queue; see task_numbers.c */
+    size_t step_count;     /* tasks with an id of Spec Kit */
 };
 
 /* Reads the lines of p->md, which the caller has filled with st_md_read(). Check p->md.failed. */
 void st_plan_read(struct st_plan *p);
 void st_plan_release(struct st_plan *p);
+
+/* --- the numbers of entries (task_numbers.c) -------------------------------------------------- */
+
+/* At most one of the two is set. */
+struct st_plan_entry {
+    struct st_planned *task;
+    struct st_str
+        unclear; /* several tasks may be meant; this name fits none, so the operator is asked */
+};
+
+/* The number of "3. [ ] title"; otherwise "". */
+struct st_str st_plan_list_number(const struct st_plan *p, size_t i);
+/* `words` are those of the title, and live as long as the plan. */
+void st_plan_note_numbers(struct st_plan *p, size_t i, const struct st_task_line *line,
+                          struct st_str words);
+/* The entry that a field of task i means by this name. Zeroed if no entry of a queue has it as its number. */
+struct st_plan_entry st_plan_entry(struct st_plan *p, size_t i, struct st_str name);
 
 /* --- for task_stages.c and task_structure.c --------------------------------------------------- */
 

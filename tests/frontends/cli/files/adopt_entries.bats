@@ -107,3 +107,81 @@ END
     adopt 0 '## GAR-01: Sow' '1. dig' '2. rake' '- Status: TODO' '' '## Probes' '1. ask' '   - Status: 404'
     same "$(tasks_of a)" "GAR-01 ready []"
 }
+
+append() { printf '%s\n' "$@" >>a/QUEUE.md; }
+
+awaited_by() { # awaited_by TITLE: the titles of its dependencies, or what is missing
+    strata -C a list --all --json | jq -r --arg title "$1" '.data as $all | $all[] | select(.title == $title) |
+        [.depends[] as $id | first($all[] | select(.seq == $id) | .title) // $id] | join(", ")'
+}
+
+shifted_list() { # Strata counts Sow as 1, and Dig as 5
+    adopt 0 '## Done' '3. [x] Sow' '4. [x] Water' '## Todo' '5. [ ] Harvest' '1. [ ] Buy' '2. [ ] Dig'
+}
+
+@test "a field means the number that the list shows, and a tag means the seq" {
+    shifted_list
+    append '6. Sell' '   - Status: todo' '   - Depends on: 5' '7. [ ] [depends:5] Rake' \
+        '8. [ ] Pick' '   - Parent: 1' '   - Blocks: 7' '   - Depends on: 4'
+    same "$(awaited_by Sell)" Harvest
+    same "$(awaited_by Rake)" "Dig, Pick"
+    same "$(awaited_by Pick)" Water
+    grep -q 'parent:4.* Pick' a/QUEUE.md
+}
+
+@test "a field means the number that the list shows after a renumbering" {
+    adopt 0 '11. [ ] Buy' '12. [ ] Sow' '13. [ ] Water'
+    append '14. [ ] Weed' '    - Depends on: 12'
+    same "$(awaited_by Weed)" Sow
+
+    sed -i '/Buy/d; s/^12\./1./; s/^13\./2./; s/^14\./3./' a/QUEUE.md
+    append '4. [ ] Harvest' '   - Depends on: 2'
+    same "$(awaited_by Harvest)" Water
+}
+
+@test "a field below an existing task means the list's number too, also that of a new entry" {
+    shifted_list
+    sed -i '/Buy/a\   - Depends on: 5, 6, 2' a/QUEUE.md
+    sed -i '/Dig/a\   - Parent: 3' a/QUEUE.md
+    append '6. [ ] Sell'
+    same "$(awaited_by Buy)" "Harvest, Dig, Sell"
+    grep -q 'parent:1.* Dig' a/QUEUE.md
+}
+
+@test "each section and each task may number its own list, and Markdown counts a list of ones" {
+    adopt 0 '## Garden' '1. [ ] Buy' '1. [ ] Sow' '1. [ ] Water' '   - Depends on: 2' \
+        '## House' '1. [ ] Sweep' '2. [ ] Paint' '   1. [ ] Sand'
+    same "$(awaited_by Water)" Sow
+    append '   2. [ ] Prime' '      - Depends on: 1' '3. [ ] Air' '   - Depends on: 1'
+    same "$(awaited_by Prime)" Sand
+    same "$(awaited_by Air)" Sweep
+}
+
+@test "if a number may mean two tasks, the task waits and the operator is asked" {
+    shifted_list
+    append '- [ ] Rake' '  - Depends on: 5' '3. [ ] Weed' '3. [ ] Mow' '9. [ ] Sell' '   - Depends on: 3'
+    same "$(awaited_by Rake)" "missing:entry 5"
+    same "$(awaited_by Sell)" "missing:entry 3"
+    has "$(strata -C a pending)" "entry 5"
+
+    sed -i '/Rake/s/depends:[^]]*/depends:3/' a/QUEUE.md
+    same "$(awaited_by Rake)" Harvest
+}
+
+@test "a numbered line without a status hides no later entry, and becomes a task when it gets one" {
+    for indentation in '   ' ''; do
+        rm -rf a
+        adopt 0 '1. Buy' '   - Status: todo' '2. Sow' '   - Status: todo'
+        append '3. Water'
+        hasnt "$(strata -C a list)" Water
+        append '4. Harvest' "$indentation- Status: todo"
+        has "$(strata -C a list)" Harvest
+        sed -i "s/^3. Water/&\n$indentation- Status: todo/" a/QUEUE.md
+        has "$(strata -C a list)" Water
+    done
+}
+
+@test "an indented status makes an entry, even if it is the only one of its list" {
+    adopt 0 '1. Buy' '2. Sow' '   - Status: todo'
+    has "$(strata -C a list)" Sow
+}
