@@ -5,6 +5,7 @@
 #include "base/util/text_scan.h"
 #include "engine/markdown/plan_text.h"
 #include "engine/markdown/queue_names.h"
+#include "engine/merge/task_merge.h"
 
 #include <stdlib.h>
 
@@ -63,6 +64,9 @@ static int collect_field(void *arg, const strata_attribute *a)
 {
     struct beads_export *x = arg;
     struct known_task *k = x->current;
+    if (strcmp(a->attribute, ST_IMPORT_BASE_FIELD) == 0)
+        return 0; /* it is no part of the issue */
+
     for (size_t i = 0; i < a->count; i++)
         if (a->items[i].time_ms > k->changed_ms)
             k->changed_ms = a->items[i].time_ms;

@@ -59,11 +59,13 @@ struct merged_task {
     struct st_str stored_base;
     enum strata_stage stage;
     bool is_group, is_planned;
-    bool is_duplicate; /* another replica has added the same task, which stands for both */
+    uint64_t open_parts; /* st_import_merge() takes off those that the file has */
+    bool is_duplicate;   /* another replica has added the same task, which stands for both */
     bool is_replaced, was_replaced_on_hold; /* see ST_REPLACED */
     bool is_undone, has_begun;
 
     /* Beyond merge.result. */
+    bool is_ungrouped_now;
     bool is_cancelled_now; /* since the proposal lacks it */
     struct st_str reason;  /* of the hold that it inherits */
     struct task_bequest *bequests;

@@ -314,9 +314,26 @@ static int merge_task(struct task_import *m, struct merged_task *t)
 
 /* --- groups ----------------------------------------------------------------------------------- */
 
+static void discount_part(const struct task_import *m, const struct merged_task *part)
+{
+    const struct st_task_version *ours = &part->merge.ours;
+    struct merged_task *group = st_import_task_at(m, ours->values[ST_MERGE_PARENT].p);
+    if (group != NULL && group->open_parts > 0 && !st_import_is_settled(ours))
+        group->open_parts--;
+}
+
+/* The file may take back a group that it has made. But an unfinished part that the file lacks would then no longer
+ * wait for what its group waits for, so the group stays. A model's answer is no reason either. */
+static bool loses_group(const struct task_import *m, const struct merged_task *t)
+{
+    bool is_taken_back = t->merge.base.is_group && !st_import_is_group(t->source->item);
+    return t->is_group && is_taken_back && t->open_parts == 0 && !m->options.by_model;
+}
+
 static bool is_group(const struct imported *t)
 {
-    return t->has_parts && (st_import_is_group(t->item) || t->task->is_group);
+    bool stays_group = t->task->is_group && !t->task->is_ungrouped_now;
+    return t->has_parts && (st_import_is_group(t->item) || stays_group);
 }
 
 static void tell_groups(const struct task_import *m, const struct imported *part)
@@ -374,11 +391,13 @@ int st_import_merge(struct task_import *m)
         if (t->task == NULL)
             return st_lib_no_memory(m->s);
         t->task->source = t;
+        discount_part(m, t->task);
     }
 
     int code = STRATA_OK;
     for (struct imported *t = m->tasks; t < end && code == STRATA_OK; t++) {
         prepare(m, t->task);
+        t->task->is_ungrouped_now = loses_group(m, t->task);
         if (is_group(t))
             continue;
 

@@ -117,6 +117,21 @@ static enum st_code read_base(struct task_import *m, struct merged_task *t)
     return code;
 }
 
+/* Before 0.12.0, no base noted a group. But what the first record has written is the file's. */
+static enum st_code read_first_group(struct task_import *m, struct merged_task *t)
+{
+    uint64_t unused;
+    struct st_dot first;
+    struct st_str value;
+    struct st_attribute group;
+    enum st_code code = st_task_shown_number(m->s, t->entity, "key", &unused, &first);
+    if (code == ST_OK)
+        code = st_task_shown(m->s, t->entity, "group", &value, &group);
+
+    t->merge.base.is_group |= code == ST_OK && is_written_by(&group, first);
+    return code;
+}
+
 /* --- the task --------------------------------------------------------------------------------- */
 
 static void read_fields(struct task_import *m, struct merged_task *t, const strata_task *is,
@@ -204,11 +219,18 @@ int st_import_read_task(struct task_import *m, const char *entity, struct merged
     t->exists = true;
     t->key = st_import_keep(m, st_str_of(is.key)).p;
     t->is_group = is.group;
+    t->open_parts = summary.open_parts;
     t->is_duplicate = st_task_folded(&summary);
     t->is_planned = st_import_stored_value(m, entity, ST_PLANNED_FIELD).n > 0;
     read_fields(m, t, &is, &summary);
     read_progress(m, t, &is);
     t->merge.result = t->merge.ours;
     *out = t;
-    return m->is_three_way ? st_task_code(m->s, read_base(m, t)) : STRATA_OK;
+    if (!m->is_three_way)
+        return STRATA_OK;
+
+    code = read_base(m, t);
+    if (code == ST_OK && t->is_group)
+        code = read_first_group(m, t);
+    return st_task_code(m->s, code);
 }

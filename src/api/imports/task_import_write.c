@@ -140,7 +140,12 @@ static void add_value(struct task_import *m, const struct merged_task *t, enum s
 static void add_base(struct task_import *m, const struct merged_task *t)
 {
     ST_AUTO(st_buf_release) struct st_buf base = st_buf_new();
-    st_task_base_write(&t->merge.next_base, STRATA_VALUE_SIZE_MAX - ST_TIME_SIZE, &base);
+    struct st_task_base next = t->merge.next_base;
+
+    /* If a group outlasts the file's change, a later import may still end it. */
+    bool stays_group = t->merge.base.is_group && t->is_group && !t->is_ungrouped_now;
+    next.is_group = stays_group || (t->source != NULL && st_import_is_group(t->source->item));
+    st_task_base_write(&next, STRATA_VALUE_SIZE_MAX - ST_TIME_SIZE, &base);
     m->lacks_memory |= base.failed;
     st_import_add_dated(m, t->entity, ST_IMPORT_BASE_FIELD, t->stored_base, st_buf_str(&base));
 }
@@ -197,6 +202,10 @@ static int write_task(struct task_import *m, const struct merged_task *t, unsign
     }
     if (t->source != NULL && st_import_is_group(t->source->item) && !t->is_group) {
         st_import_add_text(m, t->entity, "group", ST_STR("yes"));
+        *changed |= ST_MERGE_BIT(ST_MERGE_GROUP);
+    }
+    if (t->is_ungrouped_now) {
+        st_import_add_op(m, ST_OP_UNSET, t->entity, "group", ST_STR(""));
         *changed |= ST_MERGE_BIT(ST_MERGE_GROUP);
     }
 

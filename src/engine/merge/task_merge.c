@@ -9,6 +9,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#define WORD_GROUP     "group"
 #define WORD_ORDERED   "ordered"
 #define WORD_LEFT      "left"
 #define WORDING_SUFFIX "_wording"
@@ -89,6 +90,8 @@ bool st_task_base_read(struct st_str text, struct st_arena *memory, struct st_ta
 
         if (word[0] == '#')
             out->depends.entities[out->depends.count++] = word;
+        else if (strcmp(word, WORD_GROUP) == 0)
+            out->is_group = true;
         else if (strcmp(word, WORD_ORDERED) == 0)
             out->has_added_order = true;
         else if (strcmp(word, WORD_LEFT) == 0)
@@ -112,6 +115,8 @@ void st_task_base_write(const struct st_task_base *base, size_t size_max, struct
             st_buf_printf(out, " %s" WORDING_SUFFIX "=%" PRIx64, st_merge_attribute(f),
                           base->wordings[f]);
 
+    if (base->is_group)
+        st_buf_add_text(out, " " WORD_GROUP);
     if (base->has_left)
         st_buf_add_text(out, " " WORD_LEFT);
     if (base->has_added_order)

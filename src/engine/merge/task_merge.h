@@ -15,8 +15,8 @@
  * A new number or new line breaks leave the wording as it is (wording.h), and so overrule no user's edit.
  *
  * The base is stored in the task's attribute `imported_at`, behind a time, as words: "title=HASH" for each value that is
- * not empty, "#57" for each dependency, "title_wording=HASH" and "data_wording=HASH", and perhaps "ordered"
- * and "left". A reader skips the words that it does not know.
+ * not empty, "#57" for each dependency, "title_wording=HASH" and "data_wording=HASH", and perhaps "group",
+ * "ordered" and "left". A reader skips the words that it does not know.
  */
 #ifndef ST_TASK_MERGE_H
 #define ST_TASK_MERGE_H
@@ -37,7 +37,7 @@ enum st_merge_field {
     ST_MERGE_PARENT,
     ST_MERGE_TRACKER, /* the other fields of a tracker, as JSON */
     ST_MERGE_DEPENDS, /* the only one that is a set */
-    ST_MERGE_GROUP,   /* a file only ever sets it, so it needs no merge */
+    ST_MERGE_GROUP,   /* a flag, which st_task_merge() leaves to its caller */
     ST_MERGE_FIELDS,
 };
 #define ST_MERGE_VALUES     ST_MERGE_DEPENDS
@@ -64,6 +64,7 @@ struct st_task_base {
     uint64_t hashes[ST_MERGE_VALUES]; /* see st_hash_but_ticks() */
     uint64_t wordings[ST_MERGE_TEXT + 1];
     struct st_task_set depends;
+    bool is_group;
     bool has_left; /* the task is on hold, and the last import's file lacked it */
     /* An option such as --in-order has added to these. To omit it next time is no change of the file. */
     bool has_added_order;

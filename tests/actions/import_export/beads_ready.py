@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """beads_ready.py - after an import from beads, the ready tasks are those that a model of `bd ready` lists.
-An export gives back what was imported, and a second import changes nothing.
+An export gives back what was imported, and a second import changes nothing. The same holds after an import
+of the changed tracker.
 
     STRATA=build/strata tests/actions/import_export/beads_ready.py [SEEDS]
 
@@ -77,27 +78,39 @@ class Tracker:
         return {name for name in self.issues if self.lists(name) and not self.is_group(name)}
 
 
-def check(name, issues):
-    """Returns the number of ready tasks."""
+def check_import(name, directory, issues, is_first):
+    """Returns the report of the import, and the number of ready tasks."""
+
+    def run(*arguments):
+        done = subprocess.run([STRATA, *arguments], cwd=directory, capture_output=True, text=True)
+        assert done.returncode == 0, f"{name}: {done.stderr}"
+        return done.stdout
+
+    Path(directory, "issues.jsonl").write_text("".join(json.dumps(issue) + "\n" for issue in issues))
+    report = json.loads(run("import", "issues.jsonl", "--json"))["data"]
+    ready = {task["key"] for task in json.loads(run("ready", "--limit", "0", "--json"))["data"]}
+    listed = Tracker(issues).ready()
+    assert ready == listed, f"{name}: only here {sorted(ready - listed)}, only in beads {sorted(listed - ready)}"
+
+    exported = {issue["id"]: issue for issue in map(json.loads, run("export", "--format", "beads").split("\n")[:-1])}
+    for issue in issues:
+        if not is_first:  # a change of one issue may change the task of another, which then gets a new time
+            exported[issue["id"]].pop("updated_at", None)
+        assert exported[issue["id"]] == issue, f"{name}: {issue} came back as {exported[issue['id']]}"
+    assert json.loads(run("import", "issues.jsonl", "--json"))["data"]["same"] == len(issues), name
+    return report, len(ready)
+
+
+def check(name, issues, *later_versions):
+    """Returns the number of ready tasks after the first import."""
     with tempfile.TemporaryDirectory() as directory:
-
-        def run(*arguments):
-            done = subprocess.run([STRATA, *arguments], cwd=directory, capture_output=True, text=True)
-            assert done.returncode == 0, f"{name}: {done.stderr}"
-            return done.stdout
-
-        Path(directory, "issues.jsonl").write_text("".join(json.dumps(issue) + "\n" for issue in issues))
-        run("init")
-        assert json.loads(run("import", "issues.jsonl", "--json"))["data"]["added"] == len(issues), name
-        ready = {task["key"] for task in json.loads(run("ready", "--limit", "0", "--json"))["data"]}
-        listed = Tracker(issues).ready()
-        assert ready == listed, f"{name}: only here {sorted(ready - listed)}, only in beads {sorted(listed - ready)}"
-
-        exported = {issue["id"]: issue for issue in map(json.loads, run("export", "--format", "beads").split("\n")[:-1])}
-        for issue in issues:
-            assert exported[issue["id"]] == issue, f"{name}: {issue} came back as {exported[issue['id']]}"
-        assert json.loads(run("import", "issues.jsonl", "--json"))["data"]["same"] == len(issues), name
-        return len(ready)
+        subprocess.run([STRATA, "init"], cwd=directory, capture_output=True, check=True)
+        report, ready_count = check_import(name, directory, issues, is_first=True)
+        assert report["added"] == len(issues), name
+        for n, changed in enumerate(later_versions, 2):
+            report, _ = check_import(f"{name}, import {n}", directory, changed, is_first=False)
+            assert report["changed"] > 0, name
+        return ready_count
 
 
 def seeded_issue(rng, n, family):
@@ -120,11 +133,8 @@ def seeded_issue(rng, n, family):
     return issue
 
 
-def seeded_issues(seed):
-    rng = random.Random(seed)
-    issues = [seeded_issue(rng, n, n - n % 6) for n in range(120)]
-
-    # A deferred group holds all its descendants, and beads only the children.
+def without_deferred_grandparents(issues):
+    """A deferred group holds all its descendants, and beads only the children."""
     tracker = Tracker(issues)
     for issue in issues:
         has_grandchildren = any(child in tracker.children for child in tracker.children.get(issue["id"], []))
@@ -132,6 +142,31 @@ def seeded_issues(seed):
             issue.pop("defer_until", None)
             issue["status"] = "open"
     return issues
+
+
+def changed_issue(rng, n, issue):
+    """Most changes close or reopen an issue. The others give it another type, status, parents and blockers."""
+    chance = rng.random()
+    if chance < 0.15:
+        return seeded_issue(rng, n, n - n % 6)
+
+    issue = dict(issue)
+    if chance < 0.4 and issue.pop("closed_at", None):
+        issue["status"] = "open"
+    elif chance < 0.4:
+        issue.pop("defer_until", None)
+        issue.update(status="closed", closed_at=PAST)
+    return issue
+
+
+def seeded_versions(seed):
+    """A tracker, and the same one after each of two rounds of changes."""
+    rng = random.Random(seed)
+    issues = without_deferred_grandparents([seeded_issue(rng, n, n - n % 6) for n in range(120)])
+    yield issues
+    for _ in range(2):
+        issues = without_deferred_grandparents([changed_issue(rng, n, issue) for n, issue in enumerate(issues)])
+        yield issues
 
 
 def real_trackers():
@@ -152,7 +187,7 @@ def real_trackers():
 
 if __name__ == "__main__":
     seeds = int(sys.argv[1]) if len(sys.argv) > 1 else 20
-    counts = [check(f"seed {seed}", seeded_issues(seed)) for seed in range(seeds)]
+    counts = [check(f"seed {seed}", *seeded_versions(seed)) for seed in range(seeds)]
     assert min(counts) > 0
     print(f"{seeds} seeded trackers: {sum(counts)} ready")
     for name, issues in real_trackers().items():

@@ -145,6 +145,38 @@ comes_back() {
     same "$(ready)" release
 }
 
+epic_with_story() { # epic_with_story STATUS: of the story; without one, the file lacks it
+    rm -f in
+    issue epic 'issue_type: "epic"'
+    issue release '' blocks epic
+    [ -z "${1:-}" ] || issue story "status: \"$1\"" parent-child epic
+    strata import in
+}
+
+@test "an open epic is ready once a later import closes its last child" {
+    epic_with_story open
+    epic_with_story closed
+    same "$(ready)" epic
+    same "$(strata export --format beads | jq -r 'select(.id == "epic") | .status')" open
+    epic_with_story open
+    same "$(ready)" story
+    epic_with_story closed
+    same "$(ready)" epic
+}
+
+@test "an import keeps a group that has an unfinished subtask outside the file, or that you made" {
+    epic_with_story open
+    epic_with_story
+    same "$(ready)" story
+    epic_with_story closed
+    same "$(ready)" epic
+
+    strata update 2 --group
+    epic_with_story closed
+    try 0 show 2 --json
+    json '.data.group'
+}
+
 @test "of two versions of an issue, the newer one counts" {
     issue a 'title: "new", updated_at: "2026-01-02T00:00:00Z"'
     issue a 'title: "old", updated_at: "2026-01-01T00:00:00Z"'
