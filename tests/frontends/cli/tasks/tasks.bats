@@ -583,7 +583,7 @@ END
     try 1 inbox 1 --ack
     echo '{"id":"a","title":"a","dependencies":[{"issue_id":"a","depends_on_id":"#2","type":"blocks"}]}' >issues.jsonl
     strata import issues.jsonl --format beads >/dev/null 2>&1
-    same "$(strata list --json | jq -c '[.data[] | [.title, .depends]]')" '[["one",[]],["a",[]]]'
+    same "$(strata list --json | jq -c '[.data[] | [.title, .depends]]')" '[["one",[]],["a",["missing:#2"]]]'
     has "$(strata inbox)" hello
 }
 
