@@ -47,7 +47,7 @@ static uint64_t last_edit_ms(const struct st_tracked *t)
     return latest_ms;
 }
 
-void st_tracked_set_edit_time(struct st_tracked *t)
+void st_tracked_set_edit_time(struct st_tracked *t, const char *path, struct st_file_stamp *stamp)
 {
     if (st_lib_begin(t->s) != STRATA_OK)
         return;
@@ -58,9 +58,8 @@ void st_tracked_set_edit_time(struct st_tracked *t)
         return;
 
     int64_t age_ns = (int64_t)((now_ms(t) - edited_ms) * ST_NS_PER_MS);
-    st_file_set_mtime(t->path, st_clock_ns(ST_CLOCK_WALL) - age_ns);
+    st_file_set_mtime(path, st_clock_ns(ST_CLOCK_WALL) - age_ns);
 
-    /* The entry was looked at no later than this change. So the next update still reads the file. */
     struct st_fault ignored;
-    (void)st_file_stamp_get(t->path, &t->e->stamp, &ignored);
+    (void)st_file_stamp_get(path, stamp, &ignored);
 }

@@ -6,7 +6,7 @@
 
 /* For the save that is about to be recorded from a file with this stamp. */
 void st_tracked_note_edit_time(struct st_tracked *t, const struct st_file_stamp *stamp);
-/* For a file that has just been created. After a failure, it keeps the time of its arrival. */
-void st_tracked_set_edit_time(struct st_tracked *t);
+/* For the new file at `path`, whose *stamp this renews. After a failure, the file keeps the time of its arrival. */
+void st_tracked_set_edit_time(struct st_tracked *t, const char *path, struct st_file_stamp *stamp);
 
 #endif
