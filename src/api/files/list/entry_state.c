@@ -199,8 +199,9 @@ bool st_path_is_excepted(strata *s, const char *path)
     if (!st_files_find(s))
         return false;
 
-    bool has_unsaved_entries = s->files->is_locked || s->files->preview != NULL;
-    if (!has_unsaved_entries && st_files_list(s) != STRATA_OK)
+    /* The caller may be going through the entries, and loading the list again would free them. */
+    bool has_entries = s->files->loaded || s->files->is_locked || s->files->preview != NULL;
+    if (!has_entries && st_files_list(s) != STRATA_OK)
         return false;
 
     const struct st_file_list *r = &s->files->registry;
