@@ -73,8 +73,11 @@ static void check_rows(const struct decision_row *rows, size_t count)
 static void test_saves(void **state)
 {
     (void)state;
+    static const struct st_nearest older = {.nearness = ST_NEAR_OLDER};
     static const struct decision_row rows[] = {
         {{SHOWN("a\n")},                                       "show: it is unchanged"},
+        {{EDITED, .nearest = {&older, .edits = 3}},            "record from the nearest text (edit 3): it is nearest to a text before an arrival"},
+        {{EDITED, .nearest = {&older, .edits = 3}, .is_of_other_epoch = true}, "record from a restored text (edit 5): it was edited"},
         {{EDITED},                                             FROM_SHOWN},
         {{SAVED("a\n"), .shared = ST_SHARED_NONE},             "record from no text: it is new"},
         {{EDITED, .request = ST_REQUEST_TAKE},                 "record from the current text (edit 5): the operator wants it shared"},
