@@ -47,30 +47,44 @@ static bool rewrite(struct st_str text, struct st_str pattern, bool ignored, str
 }
 
 /* Needs the lock, because all work trees of the clone share the file. */
-static int change(strata *s, const char *file, const char *path, bool ignored)
+static int change(strata *s, const char *file, struct st_str pattern, bool ignored)
 {
     struct st_fault fault;
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
-    ST_AUTO(st_buf_release) struct st_buf pattern = st_buf_new();
-    st_ignore_pattern_add(st_str_of(path), &pattern);
     enum st_code code = st_file_get(file, EXCLUDE_SIZE_MAX, &text, NULL, &fault);
-    if ((code == ST_OK || code == ST_NOT_FOUND) && !pattern.failed &&
-        rewrite(st_buf_str(&text), st_buf_str(&pattern), ignored, &out))
+    if ((code == ST_OK || code == ST_NOT_FOUND) &&
+        rewrite(st_buf_str(&text), pattern, ignored, &out))
         code = st_file_put(s->log.env, file, st_buf_str(&out), true, &fault);
     return code == ST_OK || code == ST_NOT_FOUND ? STRATA_OK : st_lib_fault(s, &fault);
 }
 
-void st_git_ignore(strata *s, const char *path, bool ignored)
+static int set_pattern(strata *s, struct st_str pattern, bool ignored)
 {
     char file[ST_PATH_SIZE];
-    int fd = -1, code = STRATA_OK;
     if (!st_find_exclude(s->files->root, file))
-        return;
-    code = st_files_lock(s, st_path_in(s->log.dir, "views/exclude.lock").text, &fd, s->log.wait_ms);
-    if (code != STRATA_OK || change(s, file, path, ignored) != STRATA_OK)
-        st_lib_notice(s, "Git does not ignore %s: %s", path, s->error.message);
+        return STRATA_OK;
+
+    int fd = -1;
+    struct st_pathname lock = st_path_in(s->log.dir, "views/exclude.lock");
+    int code = st_files_lock(s, lock.text, &fd, s->log.wait_ms);
+    if (code == STRATA_OK)
+        code = change(s, file, pattern, ignored);
     st_fd_close(&fd);
+    return code;
+}
+
+void st_git_ignore(strata *s, const char *path, bool ignored)
+{
+    ST_AUTO(st_buf_release) struct st_buf pattern = st_buf_new();
+    st_ignore_pattern_add(st_str_of(path), &pattern);
+    if (!pattern.failed && set_pattern(s, st_buf_str(&pattern), ignored) != STRATA_OK)
+        st_lib_notice(s, "Git does not ignore %s: %s", path, s->error.message);
+}
+
+bool st_git_ignore_prepared_texts(strata *s)
+{
+    return set_pattern(s, ST_STR(".*.strata-new"), true) == STRATA_OK;
 }
 
 void st_git_ignore_live_files(strata *s)

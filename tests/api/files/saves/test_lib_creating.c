@@ -125,6 +125,19 @@ static void test_edit_right_after_the_arrival(void **state)
     file_must_have(world_path("box/n/9.md"), "edit 9\n");
 }
 
+static void test_git_adds_no_prepared_text(void **state)
+{
+    (void)state;
+    write_notes();
+    receive_records();
+    world_run("git init -q pi");
+    interference = "git -C pi add -A n && ls pi/n/.7.md.strata-new >seen";
+    world_at_point = interfere;
+    update_pi();
+    world_at_point = NULL;
+    world_run("test -s seen && ! git -C pi ls-files | grep strata-new");
+}
+
 static void die_when_prepared(const char *label)
 {
     if (strcmp(label, "files.prepared") == 0)
@@ -160,6 +173,7 @@ int main(void)
         TEST(test_cleaned_texts_are_written_again),
         TEST(test_nothing_is_written_through_a_new_link),
         TEST(test_edit_right_after_the_arrival),
+        TEST(test_git_adds_no_prepared_text),
         TEST(test_no_text_stays_of_a_file_that_is_deleted_meanwhile),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
