@@ -189,8 +189,10 @@ static uint64_t rows_size_max(const struct st_index *x)
 static bool is_full(const struct st_index *x, uint64_t limit)
 {
     bool has_many_rows = x->rows.dirty_count >= ST_INDEX_ROWS_MAX;
-    bool has_large_rows =
-        x->rows.dirty_count >= LARGE_ROWS_COUNT_MIN && x->rows.size >= rows_size_max(x);
+    /* A state machine removes most of its rows again. An early commit would leave their pages in the file. */
+    bool keeps_rows = x->machine.apply == NULL;
+    bool has_large_rows = keeps_rows && x->rows.dirty_count >= LARGE_ROWS_COUNT_MIN &&
+                          x->rows.size >= rows_size_max(x);
     return x->position.totals.records >= limit ||
            (limit != UINT64_MAX && (has_many_rows || has_large_rows));
 }
