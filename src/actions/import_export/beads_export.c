@@ -238,8 +238,9 @@ static bool still_holds(const struct beads_export *x, struct st_map *linked, con
     if (!beads_is_blocking(type))
         return !first_parent || strcmp(k->parent, on->id) == 0;
     *st_map_at(linked, LISTED, id) = 1;
-    bool needs_no_link =
-        is_part_of(x, k, on) || is_part_of(x, on, k) || strcmp(on->state, "pinned") == 0;
+    const char *status = beads_status_for(on->state);
+    bool is_pinned = strcmp(status, "pinned") == 0;
+    bool needs_no_link = is_part_of(x, k, on) || is_part_of(x, on, k) || is_pinned;
     return st_map_get(linked, DEPENDS, id) != 0 || needs_no_link;
 }
 

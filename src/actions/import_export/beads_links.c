@@ -108,12 +108,12 @@ static void begin_issue(struct issue_file *t, size_t n)
 static void describe_issue(struct issue_file *t, size_t n)
 {
     const strata_task_item *item = &t->im->tasks[n - 1];
-    struct st_str state = st_str_of(item->state);
+    const char *status = item->state != NULL ? beads_status_for(item->state) : "open";
     struct issue *issue = &t->issues[n];
-    issue->finished = item->state != NULL && strcmp(beads_status_for(item->state), "closed") == 0;
+    issue->finished = strcmp(status, "closed") == 0;
     issue->failed = issue->finished && has_failed(item);
-    issue->pinned = st_str_equal(state, ST_STR("pinned"));
-    issue->shelved = st_str_equal(state, ST_STR("deferred"));
+    issue->pinned = strcmp(status, "pinned") == 0;
+    issue->shelved = strcmp(status, "deferred") == 0;
     issue->until = item->not_before;
     issue->parent = number_of(t, item->parent);
     t->issues[issue->parent].has_unfinished_part |= !issue->finished;

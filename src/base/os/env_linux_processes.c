@@ -89,6 +89,11 @@ const char *st_shell_reading_parent(void)
     return "read -r strata_parent 2>/dev/null <\"/proc/$PPID/cmdline\" || :";
 }
 
+const char *st_shell_naming_parent(void)
+{
+    return "strata_process=\"/proc/$PPID\"";
+}
+
 bool st_process_inherited(uint32_t id, const char *variable)
 {
     const char *value = getenv(variable);

@@ -44,6 +44,8 @@ uint64_t st_process_place(void);
 size_t st_process_arguments(uint32_t id, char *out, size_t size);
 /* A line for sh that sets $strata_parent to the arguments of the shell's parent, without separators. It never fails. */
 const char *st_shell_reading_parent(void);
+/* The same for $strata_process: a directory that is dated when the parent is first looked up, or "" if there is none. */
+const char *st_shell_naming_parent(void);
 /* Whether it may be a sandbox's process that was started with our value of this variable. */
 bool st_process_inherited(uint32_t id, const char *variable);
 

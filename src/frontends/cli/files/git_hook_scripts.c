@@ -32,7 +32,7 @@
 
 /* Git may move each remote branch in a transaction of its own, and one update serves them all. So a mark names the
  * Git process. Containers reuse its id, but on Linux its directory is dated when it is first looked up. */
-#define GIT_PROCESS "\"/proc/$PPID\""
+#define GIT_PROCESS "\"$strata_process\""
 #define SERVED_MARK IN_GIT(GIT_HOOKS_SERVED_FILE)
 #define MARK_SERVED "[ -d " GIT_PROCESS " ] || :; echo \"$PPID\" 2>/dev/null >" SERVED_MARK " || :"
 #define IS_SERVED \

@@ -67,9 +67,12 @@ static const char *script_of(struct cli *c, const struct git_hook *hook)
     if (strstr(hook->script, "$strata") == NULL)
         return hook->script;
 
+    const char *script = hook->script;
+    if (strstr(script, "$strata_process") != NULL)
+        script = cli_format(c, "%s\n%s", st_shell_naming_parent(), script);
+
     bool guards = hook->guard != NULL && (has_guard(c) || is_shared_folder(c));
-    return cli_format(c, "strata=%s\n%s%s", git_program(c), guards ? hook->guard : "",
-                      hook->script);
+    return cli_format(c, "strata=%s\n%s%s", git_program(c), guards ? hook->guard : "", script);
 }
 
 /* --- a hook in a file ------------------------------------------------------------------------- */
