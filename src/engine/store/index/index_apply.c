@@ -439,10 +439,12 @@ enum st_code st_index_apply_until(struct st_index *x, struct st_dot last)
     while (code == ST_OK && !st_vector_has(&x->state.applied, last)) {
         bool progress = false;
         struct st_dot awaited;
-        code = st_index_spill(x);
+        uint64_t limit = x->position.totals.records + ST_INDEX_BATCH;
+
+        /* A full transaction takes no record, which would look like a misfit. */
+        code = is_full(x, limit) ? st_rows_flush(x) : st_index_spill(x);
         if (code == ST_OK)
-            code = apply_writer(x, last.writer, last.counter,
-                                x->position.totals.records + ST_INDEX_BATCH, &progress, &awaited);
+            code = apply_writer(x, last.writer, last.counter, limit, &progress, &awaited);
         if (code == ST_OK && !progress)
             code = misfit(x);
     }
