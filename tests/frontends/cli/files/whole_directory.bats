@@ -209,7 +209,7 @@ is_in_no_record() {
     put b/agents/of-b.md three
     syncs b a b
     same "$(cat b/memory/* | xargs)" "one two"
-    has "$(on a doctor)" "agents/ stays on this replica: sessions of this machine"
+    has "$(on a doctor)" "agents/main/1.jsonl stays on this replica: sessions of this machine"
     has "$(on a doctor)" "agents/of-b.md is shared, but not received here: sessions"
     is_in_no_record 1.jsonl
 
