@@ -208,6 +208,7 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
     git -C a/.claude stash -qu
     git -C a/.claude clean -qfd
     git -C a/.claude push -q
+    git -C b/.claude config strata.allowCommit settings.json
     backup b/.claude
     backup a/.claude
     [ -L a/.claude/linked/codex ]
