@@ -372,15 +372,22 @@ def kept_worktrees_resume_and_land():
         case $STRATA_TASK in
         1) echo resumed >>totals ;;
         2) git rm -q broken ;;
-        4) test -e cache; echo bill >bill ;;
+        4) echo bill >bill ;;
+        *) test -e cache; echo receipt >receipt ;;
         esac""")
+
+    # A task may get any idle worktree. So this one runs while the old release's is the only one.
+    receipt = str(desk.ask("add", "Receipt")["seq"])
+    desk.strata("run", "--", "sh", str(desk.home / "agent"), status=1)
+    same(desk.ask("show", receipt)["state"], "done")
+
     desk.operator("reopen", "1")
     desk.operator("reopen", "2")
     desk.strata("run", "--", "sh", str(desk.home / "agent"))
 
-    same(pick(desk.ask("list", "--all"), ["state"]), ["done"] * 4)
+    same(pick(desk.ask("list", "--all"), ["state"]), ["done"] * 5)
     files = [name for name in on_hub("ls-tree", "-r", "--name-only", "main").split() if not name.startswith(".")]
-    same(files, ["PLAN.md", "README", "bill", "cart", "draft", "tax", "totals"])
+    same(files, ["PLAN.md", "README", "bill", "cart", "draft", "receipt", "tax", "totals"])
     same(on_hub("show", "main:totals"), "committed\nuncommitted\nresumed\n")
     same(on_hub("log", "--format=%h", "main", "--", "broken"), "", "the commits with the file that failed the check")
     same(pick(desk.ask("output", "1", "--attempts"), ["attempts", "attempt"]), [1, 2])
