@@ -7,6 +7,7 @@
 #include "frontends/serve/agents/agents_headers.c" // NOLINT(bugprone-suspicious-include)
 
 #include "actions/dispatch/call_wire.h"
+#include "frontends/serve/retries/request_ids.h"
 
 #include <stdlib.h>
 
@@ -26,9 +27,8 @@ static void read_headers(char *const lines[LINE_COUNT])
         ST_ASSERT(strchr(agent, '/') == NULL);
     }
 
-    if (agents_id_is_valid(lines[ID]))
-        ST_ASSERT(strlen(lines[ID]) <= AGENTS_REQUEST_ID_SIZE_MAX &&
-                  strchr(lines[ID], ' ') == NULL);
+    if (request_id_is_valid(lines[ID]))
+        ST_ASSERT(strlen(lines[ID]) <= REQUEST_ID_SIZE_MAX && strchr(lines[ID], ' ') == NULL);
     if (agents_origin_is_own(lines[ORIGIN], lines[HOST]))
         ST_ASSERT(lines[HOST][0] != '\0' && strstr(lines[ORIGIN], lines[HOST]) != NULL);
 }

@@ -22,7 +22,7 @@ PARTS = {
     "actions": """output import_export audit pending output/summaries machine
         dispatch facts agents coordination tasks operator . remote""",
     "runner": "clients host worktrees merge_queue scheduler planner",
-    "frontends": """mcp notify serve/peers serve/exchange serve/cluster serve/agents serve cli/common cli/facts
+    "frontends": """mcp notify serve/peers serve/exchange serve/cluster serve/retries serve/agents serve cli/common cli/facts
         cli/coordination cli/run cli/files cli/landing cli/agents cli/storage cli/cluster cli/operator cli/share cli""",
 }
 ORDER = [str(PurePath(part, name)) for part, names in PARTS.items() for name in names.split()]

@@ -2,8 +2,13 @@
  * timeline.c - merges the log and the ledger, from the newest entry back.
  *
  * Each source is read in windows, so a page costs the same however long the history is. Each keeps
- * its own order, and the time decides between the two. A record of another copy stands where it
- * arrived. A cursor is "EVENT_POSITION": one place in each source.
+ * its own order, and the time decides between the two.
+ *
+ * A record of another replica may have arrived long after its time. So its entry waits in a queue
+ * until the reading has passed that time.
+ *
+ * A cursor is "EVENT_POSITION": one place in each source. If entries were waiting at the end of a page,
+ * it has the places at which none was, and then "_COUNT": how many entries to skip from there.
  */
 #include "actions/output/timeline.h"
 
@@ -12,6 +17,7 @@
 #include "actions/output/timeline_entry.h"
 #include "api/internal/file_history.h"
 #include "base/util/alloc.h"
+#include "base/util/text_scan.h"
 #include "engine/strong/rules/glob.h"
 
 #include <inttypes.h>
@@ -20,14 +26,22 @@
 
 /* Places that one read covers: enough for a default page. */
 #define WINDOW 256
+/* Received entries that wait for their time. All that a new replica has joined would else be read for each page. */
+#define WAITING_MAX 10000
 
 enum { RECORDS, LEDGER, SOURCES };
+
+struct cursor {
+    uint64_t places[SOURCES];
+    uint64_t skipped;
+};
 
 struct item {
     json_t *entry; /* JSON null: nothing to tell */
     uint64_t place, time_ms;
     uint64_t arrival_ms; /* 0: a record of another copy, until set_arrivals() */
     bool is_automatic;   /* see out_event_is_automatic() */
+    bool is_received;
 };
 
 struct source {
@@ -35,6 +49,12 @@ struct source {
     uint64_t later_ms;      /* arrival of the oldest item that was read */
     struct item *items;     /* the newest last */
     size_t count, cap;
+};
+
+/* Received entries by their time. The newest is at `first`. */
+struct waiting_entries {
+    struct item *items;
+    size_t first, end, cap;
 };
 
 struct event_place {
@@ -46,6 +66,10 @@ struct timeline {
     strata *s;
     const struct out_timeline_query *q;
     struct source sources[SOURCES];
+    struct waiting_entries waiting;
+    struct cursor older; /* where the entries after those that are passed begin */
+    uint64_t to_skip;    /* entries that earlier pages had */
+    uint64_t oldest_ms;  /* what has arrived before this need not be read */
     struct out_entry_names names;
     struct task_events task;
     bool task_is_automatic;
@@ -162,8 +186,8 @@ static bool is_own(const struct timeline *t, const strata_event *e)
 static int push_event(struct timeline *t, const strata_event *e, json_t *entry, bool is_automatic)
 {
     bool own = is_own(t, e);
-    return push(&t->sources[RECORDS],
-                (struct item){entry, e->cursor, e->time_ms, own ? e->time_ms : 0, is_automatic});
+    struct item item = {entry, e->cursor, e->time_ms, own ? e->time_ms : 0, is_automatic, !own};
+    return push(&t->sources[RECORDS], item);
 }
 
 static int end_task(struct timeline *t)
@@ -267,7 +291,7 @@ static int visit_command(void *arg, const strata_command *k)
     }
 
     json_t *entry = command_may_fit(t, k) ? out_entry_of_command(k) : json_null();
-    return push(from, (struct item){entry, k->position, k->time_ms, k->time_ms, false});
+    return push(from, (struct item){entry, k->position, k->time_ms, k->time_ms, false, false});
 }
 
 static int read_ledger(struct timeline *t, struct source *from)
@@ -300,7 +324,7 @@ static int refill(struct timeline *t, struct source *from)
     while (code == STRATA_OK && from->count == 0 && from->unread > from->floor) {
         code = from == &t->sources[RECORDS] ? read_records(t, from) : read_ledger(t, from);
         set_arrivals(from);
-        if (from->count > 0 && from->items[from->count - 1].arrival_ms < t->q->since_ms)
+        if (from->count > 0 && from->items[from->count - 1].arrival_ms < t->oldest_ms)
             end_source(from);
     }
     return code;
@@ -352,75 +376,157 @@ static int newest_source(struct timeline *t, struct source **out)
     return STRATA_OK;
 }
 
-/* Collects a page, the newest entry first. A cursor cannot point into a place, so the entries of
- * one place stay on one page. */
+/* Copies the item. Of two with the same time, the one that arrived later stays the newer. */
+static int wait_for_time(struct waiting_entries *waiting, struct item item)
+{
+    if (!st_grow(&waiting->items, &waiting->cap, waiting->end + 1, sizeof item))
+        return STRATA_NO_MEMORY;
+
+    size_t at = waiting->end++;
+    for (; at > waiting->first && waiting->items[at - 1].time_ms < item.time_ms; at--)
+        waiting->items[at] = waiting->items[at - 1];
+    waiting->items[at] = item;
+    json_incref(item.entry);
+    return STRATA_OK;
+}
+
+/* Whether the newest waiting entry is newer than all that `from` and the other source still have. */
+static bool is_due(const struct waiting_entries *waiting, const struct source *from)
+{
+    if (waiting->first == waiting->end)
+        return false;
+    if (from == NULL || waiting->end - waiting->first >= WAITING_MAX)
+        return true;
+
+    const struct item *next = &from->items[from->count - 1];
+    return !next->is_received && waiting->items[waiting->first].time_ms >= next->arrival_ms;
+}
+
+static int pass_entry(struct timeline *t, json_t *page, json_t *entry)
+{
+    t->older.skipped++;
+    if (t->to_skip > 0) {
+        t->to_skip--;
+        return STRATA_OK;
+    }
+    return json_array_append(page, entry) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+}
+
+static int pass_waiting(struct timeline *t, json_t *page)
+{
+    json_auto_t *entry = t->waiting.items[t->waiting.first++].entry;
+    return pass_entry(t, page, entry);
+}
+
+/* A task has no entry before it was added. But a shared ledger may have one before that record arrived. */
+static void end_at_origin(struct timeline *t, struct item origin)
+{
+    end_source(&t->sources[RECORDS]);
+    if (origin.is_received)
+        t->oldest_ms = MAX(t->oldest_ms, origin.time_ms);
+    else
+        end_source(&t->sources[LEDGER]);
+}
+
+/* A cursor cannot point into a place, so this takes all of its items. */
+static int pass_place(struct timeline *t, json_t *page, struct source *from)
+{
+    int code = STRATA_OK;
+    struct item origin = {0};
+    for (uint64_t place = place_of(from); from->count > 0 && place_of(from) == place; pop(from)) {
+        const struct item *item = &from->items[from->count - 1];
+        if (code == STRATA_OK && fits(t, item))
+            code = item->is_received ? wait_for_time(&t->waiting, *item)
+                                     : pass_entry(t, page, item->entry);
+        if (t->q->task != NULL && has(item->entry, "task", t->q->task) &&
+            has(item->entry, "action", "added"))
+            origin = *item;
+    }
+    if (origin.place != 0)
+        end_at_origin(t, origin);
+    return code;
+}
+
+static struct cursor cursor_at_sources(const struct timeline *t)
+{
+    return (struct cursor){
+        .places = {place_of(&t->sources[RECORDS]), place_of(&t->sources[LEDGER])}};
+}
+
+/* Collects a page, the newest entry first. */
 static int collect(struct timeline *t, json_t *page, bool *more)
 {
-    const struct out_timeline_query *q = t->q;
     for (;;) {
         struct source *from;
         int code = newest_source(t, &from);
-        if (code != STRATA_OK || from == NULL)
+        if (code != STRATA_OK)
             return code;
-        *more = q->limit != 0 && json_array_size(page) >= q->limit;
+
+        bool none_waits = t->waiting.first == t->waiting.end;
+        if (none_waits)
+            t->older = cursor_at_sources(t);
+        if (none_waits && from == NULL)
+            return STRATA_OK;
+
+        *more = t->q->limit != 0 && json_array_size(page) >= t->q->limit;
         if (*more)
             return STRATA_OK;
-        bool at_origin = false;
-        for (uint64_t place = place_of(from); from->count > 0 && place_of(from) == place;
-             pop(from)) {
-            const struct item *item = &from->items[from->count - 1];
-            if (fits(t, item) && json_array_append(page, item->entry) != 0)
-                return STRATA_NO_MEMORY;
-            at_origin = q->task != NULL && has(item->entry, "task", q->task) &&
-                        has(item->entry, "action", "added");
-        }
-        if (at_origin)
-            return STRATA_OK;
+
+        code = is_due(&t->waiting, from) ? pass_waiting(t, page) : pass_place(t, page, from);
+        if (code != STRATA_OK)
+            return code;
     }
 }
 
 /* --- a page ----------------------------------------------------------------------------------- */
 
-static bool parse_cursor(const char *text, uint64_t places[SOURCES])
+/* NULL leaves *out as it is. */
+static bool parse_cursor(const char *text, struct cursor *out)
 {
-    for (int i = 0; text != NULL && i < SOURCES; i++) {
-        size_t digits = strspn(text, "0123456789");
-        if (digits == 0 || text[digits] != (i == RECORDS ? '_' : '\0'))
-            return false;
-        places[i] = strtoull(text, NULL, 10);
-        text += digits + 1;
-    }
-    return true;
+    if (text == NULL)
+        return true;
+
+    struct st_str rest = st_str_of(text);
+    if (!st_take_decimal(&rest, UINT64_MAX, &out->places[RECORDS]) || !st_take_text(&rest, "_") ||
+        !st_take_decimal(&rest, UINT64_MAX, &out->places[LEDGER]))
+        return false;
+    if (st_take_text(&rest, "_") && !st_take_decimal(&rest, UINT64_MAX, &out->skipped))
+        return false;
+    return rest.n == 0;
 }
 
 bool out_timeline_is_cursor(const char *text)
 {
-    uint64_t places[SOURCES];
-    return text != NULL && parse_cursor(text, places);
+    return text != NULL && parse_cursor(text, &(struct cursor){0});
 }
 
-static json_t *cursor_of(const struct timeline *t)
+static json_t *cursor_json(struct cursor at)
 {
-    return json_sprintf("%" PRIu64 "_%" PRIu64, place_of(&t->sources[RECORDS]),
-                        place_of(&t->sources[LEDGER]));
+    if (at.skipped == 0)
+        return json_sprintf("%" PRIu64 "_%" PRIu64, at.places[RECORDS], at.places[LEDGER]);
+    return json_sprintf("%" PRIu64 "_%" PRIu64 "_%" PRIu64, at.places[RECORDS], at.places[LEDGER],
+                        at.skipped);
 }
 
 static int begin(struct timeline *t)
 {
-    uint64_t before[SOURCES] = {UINT64_MAX, UINT64_MAX}, after[SOURCES] = {0}, end[SOURCES] = {0};
+    struct cursor before = {.places = {UINT64_MAX, UINT64_MAX}}, after = {0};
+    uint64_t end[SOURCES] = {0};
     strata_coordinator ledger = {0};
-    if (!parse_cursor(t->q->before, before) || !parse_cursor(t->q->after, after))
+    if (!parse_cursor(t->q->before, &before) || !parse_cursor(t->q->after, &after))
         return STRATA_USAGE;
     int code = strata_coordinator_get(t->s, &ledger);
     uint64_t dropped = 0;
     if (code == STRATA_OK)
         code = strata_commands_dropped(t->s, &dropped);
-    after[LEDGER] = MAX(after[LEDGER], dropped);
+    after.places[LEDGER] = MAX(after.places[LEDGER], dropped);
     if (code == STRATA_OK || code == STRATA_UNAVAILABLE) /* a copy without a ledger */
         code = strata_events_end(t->s, &end[RECORDS]);
     end[LEDGER] = ledger.position;
     for (int i = 0; i < SOURCES; i++)
-        t->sources[i] = (struct source){after[i], MIN(before[i], end[i]), .later_ms = UINT64_MAX};
+        t->sources[i] =
+            (struct source){after.places[i], MIN(before.places[i], end[i]), .later_ms = UINT64_MAX};
+    t->to_skip = before.skipped;
     return code;
 }
 
@@ -469,7 +575,7 @@ static json_t *reversed(const json_t *list)
 int out_timeline(strata *s, const struct out_timeline_query *query, json_t **out)
 {
     struct out_timeline_query q = *query;
-    struct timeline t = {.s = s, .q = &q};
+    struct timeline t = {.s = s, .q = &q, .oldest_ms = q.since_ms};
     (void)snprintf(t.own, sizeof t.own, "%s", st_own_replica_id(s));
     bool more = false;
     int code = q.task != NULL ? find_task(&t, &q.task) : STRATA_OK;
@@ -478,14 +584,17 @@ int out_timeline(strata *s, const struct out_timeline_query *query, json_t **out
     if (code == STRATA_OK)
         code = st_git_users_read(s, &t.names.users);
     t.names.has_peers = st_workspace_has_peers(s);
-    json_auto_t *page = json_array(), *next = cursor_of(&t);
+    json_auto_t *page = json_array(), *next = cursor_json(cursor_at_sources(&t));
     if (code == STRATA_OK)
         code = collect(&t, page, &more);
     *out = code != STRATA_OK ? NULL
                              : json_pack("{s:o,s:b,s:o,s:O}", "entries", reversed(page), "more",
-                                         more, "older", cursor_of(&t), "next", next);
+                                         more, "older", cursor_json(t.older), "next", next);
     json_decref(t.task_keys);
     free(t.places);
+    for (size_t i = t.waiting.first; i < t.waiting.end; i++)
+        json_decref(t.waiting.items[i].entry);
+    free(t.waiting.items);
     st_git_users_release(&t.names.users);
     task_events_end(&t.task);
     for (int i = 0; i < SOURCES; i++) {

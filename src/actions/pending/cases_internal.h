@@ -199,10 +199,10 @@ struct case_call {
 struct case_answer {
     const char *name, *label;
     struct case_call call;
-    const char *input; /* the question, if the last option stands for what the person types */
-    bool reads_files;  /* that option reads @FILE and `-` */
-    struct case_call undo;
-    bool terminal; /* the page does not run it */
+    const char *input;     /* the question, if the last option stands for what the person types */
+    bool reads_files;      /* that option reads @FILE and `-` */
+    struct case_call undo; /* only if it brings back exactly the earlier state */
+    bool terminal;         /* the page does not run it */
 };
 /* The list ends with a NULL name. */
 void case_offer(struct found_case *c, const struct case_answer *answers);

@@ -32,10 +32,7 @@ static const struct case_answer job_answers[] = {
     {0},
 };
 static const struct case_answer approval_answers[] = {
-    {"approve",
-     "Approve",
-     {{"op", "approve"}, .options = {0}},
-     .undo = {{"op", "reject"}, .options = {"--reason", "approval withdrawn"}}},
+    {"approve", "Approve", .call.command = {"op", "approve"}},
     {"reject", "Reject", {{"op", "reject"}, .options = {"--reason", "TEXT"}}, .input = "Why?"},
     {0},
 };

@@ -65,10 +65,8 @@ int recurring_case_describe(strata *s, struct found_case *c)
          .call = {{"update"}, .options = {"--state", "open"}}},
         {"start", "Start it now", .call = {{"update"}, .options = {"--start-now"}}},
         {"pause", "Pause the recurring task",
-         .call = {{"update"}, .options = {"--state", "paused"}},
-         .undo = {{"update"}, .options = {"--state", "open"}}},
-        {"cancel", "Cancel the recurring task", .call.command = {"cancel"},
-         .undo.command = {"reopen"}},
+         .call = {{"update"}, .options = {"--state", "paused"}}},
+        {"cancel", "Cancel the recurring task", .call.command = {"cancel"}},
         {0},
     };
     strata_task_details d;

@@ -1,4 +1,5 @@
 /* kind_task.c - the cases of tasks that have failed for good, or need a review. */
+#include "actions/output/attempt_files.h"
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/evidence.h"
 #include "actions/output/return_reason.h"
@@ -10,10 +11,7 @@
 #include <inttypes.h>
 
 static const struct case_answer failed_answers[] = {
-    {"retry",
-     "Try again",
-     {{"reopen"}, .options = {0}},
-     .undo = {{"fail"}, .options = {"--reason", "retry withdrawn"}}},
+    {"retry", "Try again", .call.command = {"reopen"}},
     {"give",
      "Give to another agent",
      {{"reopen"}, .options = {"--for", "NAME"}},
@@ -21,16 +19,15 @@ static const struct case_answer failed_answers[] = {
     {0},
 };
 static const struct case_answer cancel_answers[] = {
-    {"cancel", "Cancel", {{"cancel"}, .options = {0}}, .undo = {{"reopen"}, .options = {0}}},
+    {"cancel", "Cancel", .call.command = {"cancel"}},
     {0},
 };
-/* An undo that was called off cannot be reopened. */
 static const struct case_answer call_off_answers[] = {
     {"cancel", "Cancel, and keep the code", .call.command = {"cancel"}},
     {0},
 };
 static const struct case_answer review_answers[] = {
-    {"accept", "Accept", {{"accept"}, .options = {0}}, .undo = {{"reopen"}, .options = {0}}},
+    {"accept", "Accept", .call.command = {"accept"}},
     {"reject",
      "Send back",
      {{"reject"}, .options = {"--reason", "TEXT"}},
@@ -137,6 +134,25 @@ static void show_commit(const strata *s, struct found_case *c, const strata_task
     case_show(c, "branch", d->branch);
 }
 
+/* A client prints events in JSON, which help nobody to decide. Its transcript has them in words. */
+static bool show_last_words(strata *s, struct found_case *c)
+{
+    if (strstr(out_json_get(c->evidence, "output"), "{\"type\":") == NULL)
+        return false;
+
+    json_auto_t *attempts = attempts_of_task(s, c->subject);
+    const json_t *attempt = attempt_last_work(attempts);
+    if (attempt == NULL)
+        return false;
+
+    char command[STRATA_TASK_SIZE + 64];
+    (void)snprintf(command, sizeof command, "strata output %s --attempt %" JSON_INTEGER_FORMAT,
+                   c->subject, json_integer_value(json_object_get(attempt, "attempt")));
+    case_show(c, "last words", out_json_get(attempt, "last_words"));
+    case_show(c, "transcript", command);
+    return true;
+}
+
 int task_case_describe(strata *s, struct found_case *c)
 {
     strata_task_details d = {.size = sizeof d};
@@ -166,7 +182,9 @@ int task_case_describe(strata *s, struct found_case *c)
         case_say_meanwhile(c, "No agent tries it again. `strata show` says how to fix it by hand.");
     else
         case_say_meanwhile(c, "It does not count as done.");
-    if (has_shown_output)
-        return out_add_output(s, STRATA_OUTPUT_TASK, c->subject, c->evidence);
-    return case_show_output(s, c, STRATA_OUTPUT_TASK);
+
+    code = out_add_output(s, STRATA_OUTPUT_TASK, c->subject, c->evidence);
+    if (!has_shown_output && !show_last_words(s, c))
+        case_show(c, "output", out_json_get(c->evidence, "output"));
+    return code;
 }

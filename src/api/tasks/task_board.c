@@ -29,12 +29,12 @@ struct task_board {
     struct cards columns[STRATA_COLUMNS];
     struct st_arena names;
     struct st_buf entity;
-    struct st_buf text, field; /* without capitals */
+    struct st_buf text, field; /* without capitals and accents */
 };
 
 /* --- searching -------------------------------------------------------------------------------- */
 
-/* Replaces `out` with the text without its capitals. Most texts are ASCII, which needs no table. */
+/* Replaces `out` with the text without its capitals and accents. Most texts are ASCII, which needs no table. */
 static void fold_into(struct st_buf *out, struct st_str text)
 {
     unsigned char bits = 0;
@@ -49,8 +49,9 @@ static void fold_into(struct st_buf *out, struct st_str text)
         bits |= c;
     }
     st_buf_advance(out, text.n);
-    if (bits >= 0x80 && utf8proc_map((const uint8_t *)text.p, (utf8proc_ssize_t)text.n, &folded,
-                                     UTF8PROC_COMPOSE | UTF8PROC_CASEFOLD) >= 0) {
+    if (bits >= 0x80 &&
+        utf8proc_map((const uint8_t *)text.p, (utf8proc_ssize_t)text.n, &folded,
+                     UTF8PROC_COMPOSE | UTF8PROC_CASEFOLD | UTF8PROC_STRIPMARK) >= 0) {
         st_buf_reset(out);
         st_buf_add_text(out, (const char *)folded);
     }

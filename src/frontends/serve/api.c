@@ -1,22 +1,10 @@
 /*
- * api.c - /api: turns a request into the words of commands, or parses its Markdown.
+ * api.c - /api: turns a read into the words of commands, or parses its Markdown.
  * docs/reference/page.md describes the forms.
  */
 #include "frontends/serve/serve.h"
 
 #include "frontends/serve/markdown_tree.h"
-
-static enum MHD_Result reply_json(const struct serve_request *r, unsigned status,
-                                  const struct st_buf *body)
-{
-    return body->failed ? MHD_NO : serve_reply(r, status, "application/json", st_buf_str(body));
-}
-
-static enum MHD_Result run_one(const struct serve_request *r, json_t *words, bool acts)
-{
-    ST_AUTO(st_buf_release) struct st_buf body = st_buf_new();
-    return reply_json(r, serve_run(r->server, json_pack("[O]", words), acts, &body), &body);
-}
 
 /* A word that is not UTF-8 becomes null, which the command refuses. */
 static void add_word(json_t *words, json_t *word)
@@ -53,16 +41,9 @@ enum MHD_Result serve_api_get(const struct serve_request *r)
     (void)MHD_get_connection_values(r->connection, MHD_GET_ARGUMENT_KIND, add_option, words);
     add_word(words, json_string("--"));
     (void)MHD_get_connection_values(r->connection, MHD_GET_ARGUMENT_KIND, add_argument, words);
-    return run_one(r, words, false);
-}
 
-enum MHD_Result serve_api_run(const struct serve_request *r)
-{
-    json_auto_t *words = json_loadb(r->body.p, r->body.n, 0, NULL);
-    if (json_array_size(words) == 0)
-        return serve_refuse(r, MHD_HTTP_BAD_REQUEST, STRATA_USAGE,
-                            "the body must be a JSON array with the words of a command");
-    return run_one(r, words, true);
+    ST_AUTO(st_buf_release) struct st_buf body = st_buf_new();
+    return serve_reply_json(r, serve_run(r->server, json_pack("[O]", words), false, &body), &body);
 }
 
 enum MHD_Result serve_api_read(const struct serve_request *r)
@@ -76,7 +57,7 @@ enum MHD_Result serve_api_read(const struct serve_request *r)
     st_buf_add_char(&body, '[');
     (void)serve_run(r->server, json_incref(commands), false, &body);
     st_buf_add_char(&body, ']');
-    return reply_json(r, MHD_HTTP_OK, &body);
+    return serve_reply_json(r, MHD_HTTP_OK, &body);
 }
 
 static bool is_list_of_texts(const json_t *list)
@@ -107,5 +88,5 @@ enum MHD_Result serve_api_markdown(const struct serve_request *r)
             st_buf_add_text(&body, "null");
     }
     st_buf_add_char(&body, ']');
-    return reply_json(r, MHD_HTTP_OK, &body);
+    return serve_reply_json(r, MHD_HTTP_OK, &body);
 }

@@ -49,6 +49,12 @@ enum MHD_Result serve_reply(const struct serve_request *r, unsigned status, cons
         MHD_create_response_from_buffer(body.n, (void *)body.p, MHD_RESPMEM_MUST_COPY));
 }
 
+enum MHD_Result serve_reply_json(const struct serve_request *r, unsigned status,
+                                 const struct st_buf *body)
+{
+    return body->failed ? MHD_NO : serve_reply(r, status, "application/json", st_buf_str(body));
+}
+
 void serve_add_json(struct st_buf *out, const json_t *value)
 {
     if (json_dump_callback(value, out_json_dump_piece, out, JSON_COMPACT) != 0)

@@ -134,8 +134,9 @@ bool serve_start(struct serve *server, int listener)
         {MHD_OPTION_END, 0, NULL},
     };
     json_object_seed(0); /* before there are threads */
+    request_ids_init(&server->request_ids, server->state_dir);
 #ifdef HAVE_AGENTS
-    server->agents = agents_start(server->state_dir);
+    server->agents = agents_start(server->state_dir, &server->request_ids);
     if (server->agents == NULL || !agents_listen(server->agents, server->link.dir.text))
         return false;
 #endif

@@ -13,6 +13,7 @@
 #include "actions/machine/dashboard_link.h"
 #include "base/os/file_events.h"
 #include "base/util/text_scan.h"
+#include "frontends/serve/retries/request_ids.h"
 #include "strata.h"
 
 #include <jansson.h>
@@ -45,6 +46,7 @@ struct serve {
     const char *program, *own_program, *tree, *state_dir, *person;
     struct page_link link;
     struct agents_server *agents;
+    struct request_ids request_ids; /* of the dashboard, and of the agents */
     char key_name[32];  /* no secret; tells the page which of its keys this server takes */
     uint32_t changes;   /* counts up; streams sleep on it */
     atomic_uint writes; /* the changes that a write caused, and not the timer */
@@ -96,6 +98,8 @@ enum MHD_Result serve_send(const struct serve_request *r, unsigned status, const
                            struct MHD_Response *response);
 enum MHD_Result serve_reply(const struct serve_request *r, unsigned status, const char *type,
                             struct st_str body);
+enum MHD_Result serve_reply_json(const struct serve_request *r, unsigned status,
+                                 const struct st_buf *body);
 enum MHD_Result serve_refuse(const struct serve_request *r, unsigned status, int code,
                              const char *message);
 void serve_add_json(struct st_buf *out, const json_t *value);
@@ -110,7 +114,7 @@ unsigned serve_run(const struct serve *server, json_t *commands, bool acts, stru
 /* The data of one read, or NULL if it fails. Takes the words. */
 json_t *serve_read(const struct serve *server, json_t *words);
 
-/* --- api.c, metrics.c, event_stream.c, state_changes.c ---------------------------------------- */
+/* --- api.c, api_run.c, metrics.c, event_stream.c, state_changes.c ----------------------------- */
 
 enum MHD_Result serve_api_get(const struct serve_request *r);
 enum MHD_Result serve_api_read(const struct serve_request *r);

@@ -1,6 +1,6 @@
 /*
  * serve_main.c - the program strata-serve. `strata serve` starts it, with its socket and its lock
- * open (frontends/cli/cmd_serve.c). It keeps nothing, so any signal may end it.
+ * open (frontends/cli/cmd_serve.c). It keeps nothing in memory, so any signal may end it.
  */
 #include "frontends/serve/serve.h"
 
@@ -32,6 +32,7 @@ static void *report_changes(void *arg)
     struct st_file_watch watch = {0};
     notify_end_inherited();
     for (;;) {
+        request_ids_prune(&server->request_ids);
         json_auto_t *targets = notify_targets(&server->link);
         if (json_array_size(targets) > 0)
             notify_start(server->own_program, server->tree, server->state_dir);

@@ -66,15 +66,12 @@ open(sys.argv[1], "r+b").write(struct.pack("Q", int(time.time() - 300) * 1000))'
     done
 }
 
-@test "each undo of a failed task works" {
+@test "no answer to a failed task or a review has an undo, since none would bring the item back as it was" {
     strata add build
     strata fail 1 --reason first
-    for pair in 0:failed 2:ready; do
-        undo=$(first ".answers[${pair%:*}].undo.command")
-        give 0 "$(first ".answers[${pair%:*}].command")"
-        give 0 "$undo"
-        same "$(strata show 1 --json | jq -r .data.state)" "${pair#*:}"
-    done
+    strata add deploy --review
+    strata done 2 --result "it is up"
+    same "$(strata pending --json | jq -c '[.data.cases[].answers[].undo]')" "[null,null,null,null,null]"
 }
 
 @test "of answers at once, one wins, and the others learn which" {
@@ -121,16 +118,14 @@ open(sys.argv[1], "r+b").write(struct.pack("Q", int(time.time() - 300) * 1000))'
     done
 }
 
-@test "an approval: a late rejection loses, an undo works, and an agent cannot answer" {
+@test "an approval: a late rejection loses, and an agent cannot answer" {
     run strata once --key pay --needs-approval -- echo 100 EUR
     has "$(strata pending)" "command: echo 100 EUR"
-    approve=$(command_of approve) reject=$(command_of reject) undo=$(first .answers[0].undo.command)
+    approve=$(command_of approve) reject=$(command_of reject)
     eval "try 4 ${approve#strata}"
     give 0 "$approve"
     give 3 "$reject"
     has "$output" "operation pay approved by"
-    give 0 "$undo"
-    has "$(strata op show pay)" "pay: failed"
 }
 
 @test "a review" {

@@ -123,7 +123,7 @@ export function operations() {
     );
   });
 
-  scene('an approval: approve and undo by keyboard; reject; type the copied command', async w => {
+  scene('an approval: approve by keyboard, without an undo; reject; type the copied command', async w => {
     for (const key of ['first', 'second', 'third']) approval(w, key);
     await sees('.case-row', 'third');
     await sees('.answer:not([aria-disabled])', 'Approve');
@@ -133,8 +133,7 @@ export function operations() {
       ['first', 'second', 'third'].map(key => w.read('op', 'show', key).approved),
       [false, true, false],
     );
-    await page.keyboard.press('u');
-    await eventually(() => assert.equal(w.read('op', 'show', 'second').state, 'failed'));
+    assert.doesNotMatch(await page.innerText('.outcome'), /Take it back/);
     await answer('third', "./sql 'DROP TABLE legacy_fares'", 'Reject', 'too early');
     assert.equal(w.read('op', 'show', 'third').evidence, 'too early');
     await page.keyboard.press('c');

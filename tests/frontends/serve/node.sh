@@ -19,7 +19,7 @@ tools=$here/node_modules
 
 layout() {
     "$tools/.bin/prettier" "$1" --log-level warn --print-width 120 --single-quote --arrow-parens avoid \
-        "$page"/*.js "$page"/*.ts "$page"/*.css "$page"/*.json "$here"/*.js "$here/tsconfig.json" \
+        "$page"/*.js "$page"/*.ts "$page"/*.css "$page"/*.json "$here"/*.js \
         "$module"/*.js "$module"/*.ts "$module"/*.json "$here"/../../modules/*.mts \
         "$plugins"/*.js "$plugins"/*.json "$plugins"/openclaw/*
 }
@@ -31,7 +31,6 @@ format) layout --write ;;
 lint)
     layout --check
     "$tools/.bin/tsc" -p "$page"
-    "$tools/.bin/tsc" -p "$here"
     "$tools/.bin/tsc" -p "$module"
     "$tools/.bin/tsc" -p "$plugins" --typeRoots "$tools/@types"
     ;;

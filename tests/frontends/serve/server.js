@@ -106,6 +106,33 @@ describe('strata serve', () => {
     assert.deepEqual([value, agent], ['@ann', 'pat']);
   });
 
+  test('runs an action once for each idempotency key, also across a restart', async () => {
+    const headers = { ...keyed(), 'Idempotency-Key': 'first' };
+    const answer = await expect(200, '/api/run', headers, ['add', 'only once']);
+    await w.stop();
+    await w.serve();
+    assert.equal(await expect(200, '/api/run', headers, ['add', 'only once']), answer);
+    await expect(400, '/api/run', headers, ['add', 'another']);
+    await expect(400, '/api/run', { ...keyed(), 'Idempotency-Key': 'two words' }, ['add', 'another']);
+    assert.equal(w.read('board', 'only once').ready.count, 1);
+    w.read('cancel', String(JSON.parse(answer).data.seq));
+  });
+
+  test('refuses an action if what was seen has changed, and only then', async () => {
+    const id = w.add('seen', '--data', 'old');
+    const request = data => ({ command: ['update', id, '--title', 'mine'], seen: { read: ['show', id], data } });
+    w.read('update', id, '--data', 'new');
+    for (const data of [{ data: 'old' }, { depends: [1] }, { rules: { review: true } }, { title: null }])
+      await expect(409, '/api/run', keyed(), request(data));
+    await expect(400, '/api/run', keyed(), { command: ['cancel', id], seen: { read: [] } });
+    await expect(503, '/api/run', keyed(), { command: ['cancel', id], seen: { read: ['cancel', id], data: {} } });
+    assert.deepEqual([w.read('show', id).title, w.read('show', id).state], ['seen', 'ready']);
+
+    await expect(200, '/api/run', keyed(), request({ title: 'seen', depends: [], unknown: null }));
+    assert.equal(w.read('show', id).title, 'mine');
+    w.read('cancel', id);
+  });
+
   test('answers /api with the bytes of --json', async () => {
     for (const [path, line] of [
       [`show/${task}`, `show ${task}`],

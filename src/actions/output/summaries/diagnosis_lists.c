@@ -4,6 +4,7 @@
 #include "actions/output/tones.h"
 #include "base/os/utf8_snprintf.h"
 
+#include <stdlib.h>
 #include <sys/param.h>
 
 /* A waiting task rarely needs an operator, and a large plan has many. `status` and `pending` must stay quick,
@@ -60,11 +61,29 @@ static bool may_stall(const struct task_facts *t)
     return t->stage != STRATA_STAGE_WAITING || t->is_group;
 }
 
+/* A pause or a budget stalls many tasks in the same way, and most of them may be beyond the limit. So all
+ * diagnoses of one kind share a number, which this raises. */
+static void count_alike(json_t *counts, json_t *diagnosis)
+{
+    json_auto_t *kind =
+        json_pack("[O,O,O]", json_object_get(diagnosis, "state"), json_object_get(diagnosis, "why"),
+                  json_object_get(diagnosis, "steps"));
+    char *key = json_dumps(kind, JSON_COMPACT);
+    out_need_memory(key != NULL);
+    if (json_object_get(counts, key) == NULL)
+        out_need_memory(json_object_set_new(counts, key, json_integer(0)) == 0);
+
+    json_t *count = json_object_get(counts, key);
+    free(key);
+    (void)json_integer_set(count, json_integer_value(count) + 1);
+    out_need_memory(json_object_set(diagnosis, "alike", count) == 0);
+}
+
 json_t *diagnose_stalled(strata *s, size_t limit)
 {
     ST_AUTO(task_facts_list_release) struct task_facts_list list = {0};
     ST_AUTO(diagnoser_release) struct diagnoser d = {.s = s};
-    json_auto_t *tasks = json_array();
+    json_auto_t *tasks = json_array(), *alike = json_object();
     json_int_t count = 0;
 
     int code = collect_candidates(&d, &list);
@@ -80,6 +99,7 @@ json_t *diagnose_stalled(strata *s, size_t limit)
             continue;
 
         count++;
+        count_alike(alike, diagnosis);
         if (limit == 0 || json_array_size(tasks) < limit)
             out_need_memory(json_array_append(tasks, diagnosis) == 0);
     }

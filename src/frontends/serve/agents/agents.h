@@ -9,9 +9,10 @@
 #include <stdbool.h>
 
 struct agents_server;
+struct request_ids;
 
-/* Lives until the process ends. Borrows the path for that long. NULL: no memory or thread is left. */
-struct agents_server *agents_start(const char *state_dir);
+/* Lives until the process ends. Borrows both for that long. NULL: no memory or thread is left. */
+struct agents_server *agents_start(const char *state_dir, struct request_ids *request_ids);
 
 /* Serves what `strata serve --listen` asks for in the server's private directory, now and later.
  * Borrows the path. False: no thread is left. */

@@ -186,10 +186,10 @@ static bool read_names(struct agents_request *r, struct agents_answer *refusal)
                              r->secret.name, say_shown(given).text, STRATA_AGENT_SIZE_MAX);
 
     r->id = agents_header(r, "Idempotency-Key");
-    if (r->id != NULL && !agents_id_is_valid(r->id))
+    if (r->id != NULL && !request_id_is_valid(r->id))
         return agents_refuse(refusal, MHD_HTTP_BAD_REQUEST, STRATA_INVALID, "a UUID will do",
                              "an Idempotency-Key has 1 to %d visible characters of ASCII",
-                             AGENTS_REQUEST_ID_SIZE_MAX);
+                             REQUEST_ID_SIZE_MAX);
     return true;
 }
 

@@ -50,14 +50,6 @@ bool agents_name_under(const char *secret_name, const char *given, char out[AGEN
     return size < AGENTS_NAME_SIZE && st_agent_check(st_str_of(out)) == ST_OK;
 }
 
-bool agents_id_is_valid(const char *id)
-{
-    size_t size = 0;
-    while (id[size] > ' ' && id[size] <= '~')
-        size++;
-    return id[size] == '\0' && size > 0 && size <= AGENTS_REQUEST_ID_SIZE_MAX;
-}
-
 static bool is_path_of(const char *path, const char *name)
 {
     for (; *name != '\0'; name++, path++) {

@@ -16,7 +16,6 @@ struct st_str agents_bearer(const char *authorization);
 /* Puts the name that an agent gives under the name of its secret: "job-7" becomes "ci.job-7". A name
  * that is under it already stays. False: the result is no valid name. */
 bool agents_name_under(const char *secret_name, const char *given, char out[AGENTS_NAME_SIZE]);
-bool agents_id_is_valid(const char *id);
 /* The action of "/v1/fact/set", also one that no secret allows. NULL: there is none. */
 const struct action *agents_action_of(const char *path);
 /* The body as an object; an empty body counts as {}. NULL: see *error. */

@@ -122,15 +122,15 @@ static void build_parameters(void)
         (void)action_params(at.action, params);
 }
 
-struct agents_server *agents_start(const char *state_dir)
+struct agents_server *agents_start(const char *state_dir, struct request_ids *request_ids)
 {
     static struct agents_server server;
     server.state_dir = state_dir;
+    server.request_ids = request_ids;
     st_monitor_init(&server.gate);
     st_monitor_init(&server.books);
     st_monitor_init(&server.pool);
     st_monitor_init(&server.room);
-    request_ids_init(&server.request_ids, state_dir);
     build_parameters();
     mcp_remote_prepare();
     st_allow_descriptors(AGENTS_DESCRIPTORS);

@@ -6,7 +6,7 @@
 #include "base/os/threads.h"
 #include "frontends/serve/agents/agents_limits.h"
 #include "frontends/serve/agents/agents_request.h"
-#include "frontends/serve/agents/request_ids.h"
+#include "frontends/serve/retries/request_ids.h"
 
 /* All zero: closed. */
 struct agents_handle {
@@ -59,7 +59,7 @@ struct agents_server {
     struct st_monitor room;
     struct agents_waiter *waiters; /* the oldest first */
 
-    struct request_ids request_ids;
+    struct request_ids *request_ids;
 };
 
 /* --- agents_authentication.c ---------------------------------------------------------------------------- */

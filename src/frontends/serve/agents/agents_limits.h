@@ -14,8 +14,6 @@
 #define AGENTS_BUSY_MAX 64
 /* A fleet starts at once, so a secret may use the rate of so many seconds in advance. */
 #define AGENTS_BURST_SECONDS 4
-/* Room for a UUID, or a hash in hex. Bytes. */
-#define AGENTS_REQUEST_ID_SIZE_MAX 128
 
 /* --- for the server --------------------------------------------------------------------------- */
 

@@ -86,7 +86,7 @@ bool repeat_guard_begin(struct repeat_guard *guard, const struct agents_request 
     if (r->id == NULL || r->secret.read_only)
         return true;
 
-    guard->ids = &r->server->request_ids;
+    guard->ids = r->server->request_ids;
     guard->request = (struct request_id){
         .secret_hash = r->secret.hash,
         .id = r->id,

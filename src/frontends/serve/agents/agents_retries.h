@@ -3,7 +3,7 @@
 #define SERVE_AGENTS_REPEATS_H
 
 #include "frontends/serve/agents/agents_request.h"
-#include "frontends/serve/agents/request_ids.h"
+#include "frontends/serve/retries/request_ids.h"
 
 /* All zero: the request has no id, and the functions below let it run. */
 struct repeat_guard {

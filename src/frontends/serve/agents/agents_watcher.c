@@ -435,7 +435,6 @@ void *agents_watch(void *server)
             continue;
         }
 
-        request_ids_prune(&watcher.server->request_ids);
         look_at_secrets(&watcher, accounts);
         uint32_t next_ms = look_for_waiters(&watcher);
         if (next_ms == 0)

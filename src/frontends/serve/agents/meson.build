@@ -13,5 +13,4 @@ agents_sources = files(
   'agents_waiting.c',
   'agents_watcher.c',
   'agents_workers.c',
-  'request_ids.c',
 )

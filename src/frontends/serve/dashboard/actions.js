@@ -1,23 +1,33 @@
 // Every action is a command. The page shows it beside its button, sends it, and shows how it ended.
 
 import { post } from './connection.js';
-import { h } from './dom.js';
+import { find, h } from './dom.js';
 import { icon } from './icons.js';
-import { failure } from './parts.js';
+import { failure, sentence } from './parts.js';
+import { repeatSlowReads } from './slow_reads.js';
 import { draw, health, refresh } from './store.js';
+
+/** A click must not press a button that has just appeared under the pointer. */
+export const GUARD_MS = 700;
+
+const LOST_HINT = 'it may have been done; if you press the button again, it will not happen twice';
 
 /**
  * @typedef {object} Action
  * @property {string} place The part of the page that shows its outcome.
  * @property {Word[]} words
- * @property {Word[]} [undo]
- * @property {() => Promise<Failure | undefined>} [check] Called before it is sent. A failure stops it.
+ * @property {Seen | null | undefined} seen See seen.js. Null: it depends on no state. Undefined: that is not read yet.
+ * @property {{words: Word[], seen: Seen | null}} [undo] Only if it brings back exactly the earlier state.
  * @property {() => void} [done] Called if it succeeds.
  */
 
-/** @type {(Action & {error?: Failure}) | undefined} */
+/** @type {(Action & Reply<{next?: unknown}>) | undefined} */
 let last;
+/** The idempotency key of an action whose answer is still missing. The same command gets it again. */
+let unanswered = { command: '', key: '' };
 let sending = false;
+/** The timer that runs for GUARD_MS after an action. */
+let guarded = 0;
 let copied = '';
 
 /** @param {string} word */
@@ -62,46 +72,72 @@ export function command(words) {
   return commandLine(typed.join(' '), shown, -1);
 }
 
+/** @param {Action} action @returns {Promise<Reply<{next?: unknown}>>} */
+async function send({ words, seen }) {
+  const command = words.map(plain);
+  const isRepeat = unanswered.command === JSON.stringify(command);
+  if (!isRepeat) unanswered = { command: JSON.stringify(command), key: crypto.randomUUID() };
+
+  const { data, error } = await post('api/run', { command, seen }, { 'Idempotency-Key': unanswered.key });
+  if (error?.isUnanswered) return { error: { ...error, hint: LOST_HINT } };
+
+  unanswered = { command: '', key: '' };
+  return { data, error };
+}
+
+function guard() {
+  clearTimeout(guarded);
+  guarded = setTimeout(() => {
+    guarded = 0;
+    draw();
+  }, GUARD_MS);
+}
+
 /** @param {Action} action */
 export async function act(action) {
   if (sending || health.error) return;
   sending = true;
   draw();
-  const refusal = await action.check?.();
-  const error = refusal ?? (await post('api/run', action.words.map(plain))).error;
+
+  last = { ...action, ...(await send(action)) };
+  const { error } = last;
   sending = false;
-  last = { ...action, error };
+  guard();
   if (!error) action.done?.();
+
+  repeatSlowReads();
   refresh();
   draw();
+  if (error) find('.notice.bad[role=alert]')?.scrollIntoView({ block: 'nearest' });
 }
+
+/** Whether no button can be pressed now. */
+export const isBusy = () => sending || guarded !== 0 || health.error !== undefined;
 
 /**
  * A button with its command. It is a form, so Enter in its input presses it.
  * @param {View} label @param {Action} action
- * @param {{input?: View, id?: string, allowed?: () => boolean, disabled?: boolean}} options
+ * @param {{input?: View, id?: string, allowed?: () => boolean, disabled?: boolean, warning?: View, waits?: boolean}} options
+ *   With `waits`, its warning is not known yet.
  */
-export function button(label, action, { input, id, allowed, disabled } = {}) {
+export function button(label, action, { input, id, allowed, disabled, warning, waits } = {}) {
+  const isOff = disabled || waits || action.seen === undefined || isBusy();
   /** @param {Event} event */
   function onsubmit(event) {
     event.preventDefault();
-    if (!disabled && (allowed?.() ?? true)) act(action);
+    if (!isOff && (allowed?.() ?? true)) act(action);
   }
   return h(
     'form.action',
     { id, onsubmit },
-    h(
-      'div.choice',
-      {},
-      h('button.answer', { 'aria-disabled': disabled || sending || health.error !== undefined }, label),
-      input,
-    ),
+    warning && h('p.warning.you', {}, warning),
+    h('div.choice', {}, h('button.answer', { 'aria-disabled': isOff }, label), input),
     command(action.words),
   );
 }
 
 export function undo() {
-  if (last?.undo && !last.error) act({ place: last.place, words: last.undo });
+  if (last?.undo && !last.error) act({ place: last.place, ...last.undo });
 }
 
 /** @param {string} place */
@@ -116,9 +152,17 @@ export function forget(place) {
  * @param {string} place */
 export function outcome(place, disabled = false) {
   const here = last?.place === place ? last : undefined;
+  const next = here?.data?.next;
   const done = here && [
     h('div.notice', {}, icon('done'), h('b', {}, 'Done'), command(here.words)),
-    here.undo && button('Take it back', { place, words: here.undo }, { disabled }),
+    typeof next === 'string' && h('p', {}, sentence(next)),
+    here.undo && button('Take it back', { place, ...here.undo }, { disabled }),
   ];
-  return h('div.outcome', { role: 'status' }, failure(here?.error) ?? done);
+  function close() {
+    forget(place);
+    draw();
+  }
+
+  const dismiss = here && h('button.quiet.narrow', { onclick: close }, 'Dismiss');
+  return h('div.outcome', { role: 'status' }, failure(here?.error) ?? done, dismiss);
 }

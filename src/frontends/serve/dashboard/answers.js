@@ -5,7 +5,9 @@ import { h } from './dom.js';
 import { bound, discard, draft, field } from './fields.js';
 import { text } from './parts.js';
 import { authorName } from './people.js';
+import { seenCase } from './seen.js';
 import { terminalStep } from './steps.js';
+import { beforeCancel } from './task_dependencies.js';
 
 /** Where a button needs other words than a terminal. @type {Record<string, string>} */
 const LABELS = {
@@ -77,10 +79,12 @@ export function answers(one, disabled, answered, place = 'case') {
         required: true,
         list: answer.name === 'give' && 'agent-names',
       });
+    const undo = answer.undo ? { words: answer.undo.argv, seen: null } : undefined;
     return button(
       [h('kbd', { 'aria-hidden': true }, index + 1), labelOf(one, answer, index)],
-      { place, words, undo: answer.undo?.argv, done },
+      { place, words, seen: seenCase(one), undo, done },
       {
+        ...beforeCancel(answer.argv),
         id: place === 'case' ? `answer-${answer.name}` : undefined,
         input,
         disabled,

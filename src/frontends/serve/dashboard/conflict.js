@@ -2,13 +2,14 @@
 
 import { button } from './actions.js';
 import { ownerOf, wordsOf } from './answers.js';
-import { splitCommon } from './common_lines.js';
 import { canCompare, formatOf, sideTexts } from './conflict_sides.js';
 import { find, h } from './dom.js';
 import { origin } from './evidence.js';
 import { bound, discard, draft } from './fields.js';
 import { icon } from './icons.js';
+import { mergeLines, oneAfterTheOther } from './merge_lines.js';
 import { href, text } from './parts.js';
+import { seenCase } from './seen.js';
 import { status } from './workspace.js';
 
 /**
@@ -58,6 +59,7 @@ const numbered = (position, label) => [h('kbd', { 'aria-hidden': true }, positio
 const action = (one, words, { place, done }, isForFile = false) => ({
   place,
   words,
+  seen: seenCase(one, isForFile),
   done() {
     discard(one.id);
     done(isForFile);
@@ -95,17 +97,19 @@ function sides(one, items, options) {
   );
 }
 
-/** The editor begins with all versions in it, and their common lines once.
+/** The editor begins with the changes of all versions.
  * @param {Case} one @param {Item[]} items */
 function firstText(one, items) {
+  const { original } = one.evidence;
   const values = inOrder(items).flatMap(item => (isMerged(item) ? [] : (item.value ?? [])));
+  if (original && canCompare([original, ...values])) return mergeLines(original, values).join('\n');
+
+  // Without the original, a line that one version lacks may be new or replaced. So it stays.
   if (formatOf(one) === 'script' && values.length === 2 && canCompare(values)) {
     const parts = Diff.diffArrays(values[0].split('\n'), values[1].split('\n'));
     return parts.flatMap(part => part.value).join('\n');
   }
-
-  const { before, middles, after } = splitCommon(values);
-  return [...before, ...middles.flat(), ...after].join('\n');
+  return oneAfterTheOther(values).join('\n');
 }
 
 /** @param {Case} one @param {Item[]} items @param {ConflictOptions} options */

@@ -8,6 +8,8 @@ const HIDDEN_MS = 30000;
 /** A little longer than the server lets a command run. */
 const REQUEST_MS = 65000;
 const KEY_SIZE = 64;
+/** The HTTP status for a repeat that has come before the first request's answer. */
+const STILL_RUNNING = 425;
 
 /** What the server says about itself. `page` is the checksum of the page's files. */
 export const server = { person: '', login: '', tree: '', page: '', isNewer: false };
@@ -34,23 +36,25 @@ async function authorization(signal) {
 }
 
 /** Never throws: a lost connection is an error like any other.
- * @param {string} path @param {unknown} body @returns {Promise<any>} */
-export async function post(path, body) {
+ * @param {string} path @param {unknown} body @param {Record<string, string>} headers @returns {Promise<any>} */
+export async function post(path, body, headers = {}) {
   try {
     const signal = AbortSignal.timeout(REQUEST_MS);
     const response = await fetch(path, {
       method: 'POST',
-      headers: { 'Content-Type': 'application/json', Authorization: await authorization(signal) },
+      headers: { ...headers, 'Content-Type': 'application/json', Authorization: await authorization(signal) },
       body: JSON.stringify(body),
       signal,
     });
-    return await response.json();
+    const reply = await response.json();
+    return response.status === STILL_RUNNING ? { error: { ...reply.error, isUnanswered: true } } : reply;
   } catch {
     return {
       error: {
         code: 'outcome_unknown',
         message: 'the server does not answer',
         hint: 'if it has stopped, run `strata serve` again',
+        isUnanswered: true,
       },
     };
   }

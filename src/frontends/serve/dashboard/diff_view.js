@@ -3,7 +3,8 @@
 import { command } from './actions.js';
 import { h } from './dom.js';
 import { changeSize, count, failure, more, sentence, text } from './parts.js';
-import { readOnce, update } from './store.js';
+import { readSlowly, repeatSlowReads } from './slow_reads.js';
+import { draw, update } from './store.js';
 
 /** A browser needs seconds for 50,000 lines. So a file shows this many, and more on request. */
 const CHUNK_LINES = 500;
@@ -24,10 +25,8 @@ const LINE_LENGTH_MAX = 2000;
  */
 
 const state = {
-  /** The task and its commits. A diff is read again only if they change, or on request. */
-  subject: '',
-  /** @type {Reply<Reads['diff']>} */
-  reply: {},
+  /** The diff that `files` was made from. */
+  parsed: '',
   /** @type {DiffFile[]} */
   files: [],
   filesShown: FILES_SHOWN,
@@ -140,15 +139,19 @@ function unfoldShortOnes(files) {
   }
 }
 
-/** @param {string} id @param {string} subject */
-async function load(id, subject) {
-  Object.assign(state, { subject, reply: {}, files: [], filesShown: FILES_SHOWN });
-  const reply = await readOnce('diff', [id, '--with-text']);
-  if (state.subject !== subject) return;
+/** If the diff is the same as before, its files stay folded as they are.
+ * @param {string} diff */
+function show(diff) {
+  if (diff === state.parsed) return;
 
-  const files = parse(reply.data?.text ?? '');
+  const files = parse(diff);
   unfoldShortOnes(files);
-  update(state, { reply, files });
+  Object.assign(state, { parsed: diff, files, filesShown: FILES_SHOWN });
+}
+
+function readAgain() {
+  repeatSlowReads();
+  draw();
 }
 
 /** @param {DiffFile} file */
@@ -171,24 +174,24 @@ function fileView(file) {
   );
 }
 
-/** @param {WholeTask} task */
-export function diffView(task) {
+/** @param {WholeTask} task @param {Attempt[]} attempts */
+export function diffView(task, attempts) {
   const id = String(task.seq);
-  const subject = JSON.stringify([id, task.state, task.change?.ranges]);
-  if (state.subject !== subject) load(id, subject);
+  const signs = [task.state, task.commit, task.change, attempts.map(one => one.ended)];
+  const { data, error } = readSlowly('diff', [id, '--with-text'], `diff ${id}`, signs);
 
-  const { data, error } = state.reply;
-  const again = more('Read it again', () => update(state, { subject: '' }));
+  const again = more('Read it again', readAgain);
   if (error?.code === 'not_found') return [h('p.soft', {}, sentence(error.message)), again];
   if (error) return [failure(error), again];
   if (!data) return h('p.soft', {}, 'Git makes the diff…');
 
+  show(data.text);
   const rest = state.files.length - state.filesShown;
   return [
     h('div.holds', {}, h('b', {}, changeSize(data) || 'No file has changed.'), command(['diff', id])),
     data.cut && h('p.notice.warn', {}, 'This is only the first 2.5 MB of the diff. The command above shows all.'),
     h('div.diff', {}, state.files.slice(0, state.filesShown).map(fileView)),
     rest > 0 && more(count(rest, 'more file'), () => update(state, { filesShown: state.filesShown + FILES_SHOWN })),
-    task.holder && again,
+    !task.change?.landed && again,
   ];
 }

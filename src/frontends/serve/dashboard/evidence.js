@@ -26,7 +26,7 @@ const COMPARED_MAX = 3000;
 const SHORT_MAX = 24;
 
 /** The evidence that agents write in Markdown. The `data` of a task to approve is shown exactly as it is. */
-const PROSE = ['question', 'result', 'checkpoint'];
+const PROSE = ['question', 'result', 'checkpoint', 'last words'];
 
 /** Marks the words that the other version lacks.
  * @param {string} version @param {string} other @returns {View} */
@@ -92,9 +92,14 @@ export function evidence(one) {
   const { items, output, shown } = one.evidence;
   if (items && one.kind !== 'removal') return versions(items);
   if (one.evidence.operation) return operation(one.evidence.operation, output);
+
+  // The output of a client is its events in JSON. The transcript has them in words.
+  const hasTranscript = shown.some(row => row.label === 'transcript');
   return [
-    terminal('', output),
-    shownDetails(shown.filter(row => row.text !== output)),
+    shownDetails(shown.filter(row => row.text !== output && row.label !== 'transcript')),
+    hasTranscript
+      ? h('a.link', { href: href({ task: one.subject, transcript: '' }) }, 'The transcript')
+      : terminal('', output),
     one.evidence.task && h('a.link', { href: href({ task: one.subject }) }, 'The task and its history'),
   ];
 }

@@ -1,14 +1,14 @@
-// "Facts": search, and the history of one value.
+// "Facts": the list, and its search. fact_sheet.js shows one of them.
 
-import { button, outcome, withArguments } from './actions.js';
 import { h } from './dom.js';
 import { bound, search } from './fields.js';
-import { block, failure, href, more, section, sheet, text, time, who } from './parts.js';
+import { remembered } from './filters.js';
+import { failure, href, more, section, text, time, who } from './parts.js';
 import { read, update } from './store.js';
 
-const filter = { words: '' };
-const shows = { internal: false };
-const lengths = { facts: 30, history: 20 };
+const filter = remembered('facts', { words: '' });
+const shows = remembered('own facts', { internal: false });
+const lengths = { facts: 30 };
 
 /** Tasks, messages and files are facts too, and a search finds them.
  * @param {Fact} fact @returns {Record<string, string>} */
@@ -40,8 +40,9 @@ export function factsSection() {
   const { data, error } = words ? read('search', [limit, '--', words], 'facts') : read('fact list', [limit], 'facts');
   const all = data && ('facts' in data ? data.facts : data.matches);
   const found = all?.filter(fact => words || shows.internal || !fact.entity.startsWith('strata:'));
+  const tools = [search('Search', bound(filter, 'words')), h('a.button', { href: '#set' }, 'Set a fact')];
   return section(
-    { id: 'facts', title: 'Facts', tools: search('Search', bound(filter, 'words')) },
+    { id: 'facts', title: 'Facts', tools },
     failure(error) ?? h('ul.facts', {}, found?.map(row)),
     found?.length === 0 &&
       !data?.more &&
@@ -52,50 +53,5 @@ export function factsSection() {
       ),
     data?.more && more('More', () => update(lengths, { facts: lengths.facts * 3 })),
     found?.length !== all?.length && more('Show Strata’s own facts', () => update(shows, { internal: true })),
-  );
-}
-
-/** The command that writes an old value again. It fails if the value has changed meanwhile.
- * @param {string[]} subject @param {Change} old @param {Change | undefined} now @returns {Word[]} */
-function restoring(subject, old, now) {
-  const expect = old.kind !== 'add' && now?.kind === 'set' ? ['--expect', { text: now.value ?? '' }] : [];
-  const value = old.kind === 'unset' ? [] : [{ text: old.value ?? '' }];
-  return ['fact', old.kind, ...withArguments([...subject, ...value], [...(old.link ? ['--link'] : []), ...expect])];
-}
-
-/** @param {string} entity @param {string} attribute */
-export function factSheet(entity, attribute) {
-  const { data, error } = read(
-    'history',
-    [`--limit=${lengths.history}`, '--', entity, attribute],
-    `history ${entity}\n${attribute}`,
-  );
-  const now = data?.events.find(change => change.current);
-  /** @param {Change} change */
-  const version = change =>
-    h(
-      'div.decide',
-      { key: change.id },
-      h(
-        'p.soft',
-        {},
-        `${change.kind} by `,
-        who(change.agent, change.replica),
-        ', ',
-        time(change.time),
-        change.current && h('b', {}, ' · current'),
-      ),
-      change.value && block(change.value),
-      !change.current &&
-        ['set', 'unset', 'add'].includes(change.kind) &&
-        button('Restore', { place: 'sheet', words: restoring([entity, attribute], change, now) }),
-    );
-  return sheet(
-    'History',
-    [text(entity), ' ', text(attribute)],
-    failure(error),
-    data?.events.map(version),
-    data?.more && more('Earlier', () => update(lengths, { history: lengths.history * 2 })),
-    outcome('sheet'),
   );
 }

@@ -6,6 +6,7 @@ import { diffRow, hunkLines } from './diff_view.js';
 import { h } from './dom.js';
 import { icon } from './icons.js';
 import { author, capital, clock, count, failure, href, more, text, time } from './parts.js';
+import { seenPath } from './seen.js';
 import { readSlowly } from './slow_reads.js';
 import { draw, update } from './store.js';
 
@@ -110,6 +111,13 @@ function readPage(files, since, index) {
   return readSlowly('diff --since', [since, '--', ...paths], `changes ${since} ${index}`, signs);
 }
 
+/** A file that was added and deleted within the period has changed, but leaves no diff.
+ * @param {number} changedCount @param {string} since */
+function noDifference(changedCount, since) {
+  if (changedCount === 0) return `Nothing has changed since ${clock(since)}.`;
+  return `${count(changedCount, 'file')} changed and changed back, or came and went. So nothing differs from ${clock(since)}.`;
+}
+
 /** @param {SharedFile[]} files @param {string} since */
 function changesSince(files, since) {
   const changed = files.filter(({ time = '' }) => time > since).sort(newestFirst);
@@ -125,7 +133,7 @@ function changesSince(files, since) {
   const card = one => changeCard(one, h('a.link.file-name', { href: href({ file: one.file }) }, text(one.file)));
   return [
     failure(pages.find(page => page.error)?.error),
-    isEmpty && h('p.soft', {}, `Nothing has changed since ${clock(since)}.`),
+    isEmpty && h('p.soft', {}, noDifference(changed.length, since)),
     h('ol.changes', {}, [...changes.values()].map(card)),
     rest > 0 && more(count(rest, 'more file'), () => update(state, { pages: state.pages + 1 })),
   ];
@@ -196,7 +204,11 @@ function deletedFiles(deleted, folder) {
     {},
     h('p', {}, icon('deletion'), ' ', h('b', {}, `${count(last.length, 'file')} deleted`), ', ', time(since)),
     h('p', {}, names, rest > 0 && `, and ${rest.toLocaleString('en')} more`),
-    button(`Restore ${count(last.length, 'file')}`, { place: 'file', words: undeleteWords(folder, since) }),
+    button(`Restore ${count(last.length, 'file')}`, {
+      place: 'file',
+      words: undeleteWords(folder, since),
+      seen: seenPath(folder),
+    }),
     earlier > 0 && h('p.soft', {}, `${count(earlier, 'file')} went earlier, and can be restored afterwards.`),
   );
 }
@@ -204,6 +216,8 @@ function deletedFiles(deleted, folder) {
 /** @param {SharedFile[]} all @param {string} folder With its slash. */
 export function folderPage(all, folder) {
   const files = all.filter(one => one.file.startsWith(folder));
+  if (files.length === 0) return [pathHeading(folder), h('p.soft', {}, 'No replica shares a file in this folder.')];
+
   const deleted = files.filter(one => one.deleted);
   return [
     pathHeading(folder),

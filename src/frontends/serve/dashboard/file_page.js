@@ -10,36 +10,28 @@ import { evidence } from './evidence.js';
 import { changeCard, pathHeading, undeleteWords } from './file_changes.js';
 import { icon } from './icons.js';
 import { markdown } from './markdown.js';
-import { GUARD_MS } from './needs.js';
 import { author, clock, failure, href, more, text, time, withCode } from './parts.js';
 import { binaryFile, isBinary } from './picture.js';
+import { seenPath } from './seen.js';
 import { read, update } from './store.js';
 import { caseOfFile } from './workspace.js';
 
-const FIRST_VIEW = { lines: 1000, versions: 10, conflict: 0, isGuarded: false };
-/** Each takes a read. The others follow once these are settled. */
-const CONFLICTS_READ = 8;
+const FIRST_VIEW = { lines: 1000, versions: 10, conflict: 0 };
 const TABS = { text: 'Text', blame: 'Blame', history: 'History' };
 
 const state = { ...FIRST_VIEW };
 
 export const resetFilePage = () => Object.assign(state, FIRST_VIEW);
 
-/** A double click must not answer the next conflict, or restore the next version. */
-function guard() {
-  state.isGuarded = true;
-  setTimeout(() => update(state, { isGuarded: false }), GUARD_MS);
-}
+/** After an answer, the next conflict takes its position.
+ * @param {SharedFile} one */
+function conflict({ file, conflicts = [] }) {
+  if (conflicts.length === 0) return null;
 
-/** @param {SharedFile} one */
-function conflict({ conflicts = [] }) {
-  const replies = conflicts.slice(0, CONFLICTS_READ).map(id => read('pending', ['--', id]).data);
-  const open = replies.flatMap(reply => reply?.case ?? []);
-  if (open.length === 0) return null;
-
-  const index = state.conflict % open.length;
+  const index = state.conflict % conflicts.length;
+  const open = read('pending', ['--', conflicts[index]], `conflict in ${file}`).data?.case;
   const next = () => update(state, { conflict: index + 1 });
-  return conflictView(open[index], { place: 'file', disabled: state.isGuarded, done: guard, index, next });
+  return open && conflictView(open, { place: 'file', disabled: false, done() {}, index, next });
 }
 
 /** @param {View[]} content */
@@ -53,7 +45,7 @@ const pendingItem = one =>
     h('p', {}, h('b', {}, text(one.title))),
     h('p.meanwhile', {}, withCode(one.meanwhile)),
     evidence(one),
-    answers(one, state.isGuarded, guard, 'file'),
+    answers(one, false, () => {}, 'file'),
   );
 
 /** Why a replica's file is not the shared one.
@@ -79,7 +71,7 @@ function absence({ file, time: changed = '', deleted, untracked, left_out, repli
   if (deleted) {
     return notice(
       h('p', {}, icon('deletion'), ' ', h('b', {}, 'This file is deleted'), ', since ', time(changed), '.'),
-      button('Restore this file', { place: 'file', words: undeleteWords(file, changed) }),
+      button('Restore this file', { place: 'file', words: undeleteWords(file, changed), seen: seenPath(file) }),
     );
   }
   if (!untracked || (left_out && !replica)) return null;
@@ -129,11 +121,11 @@ function lines(file, tab, at) {
 
 /** @param {string} file @param {string} at */
 const restoreButton = (file, at) =>
-  button(
-    'Restore this version',
-    { place: 'file', words: ['revert', ...withArguments([file], ['--to', at])], done: guard },
-    { disabled: state.isGuarded },
-  );
+  button('Restore this version', {
+    place: 'file',
+    words: ['revert', ...withArguments([file], ['--to', at])],
+    seen: seenPath(file),
+  });
 
 /** @param {SharedFile} one */
 function versions({ file, deleted, untracked }) {

@@ -4,6 +4,7 @@
 import { h } from './dom.js';
 import { bound, search, select } from './fields.js';
 import { startOf } from './file_changes.js';
+import { matcher, remembered } from './filters.js';
 import { icon } from './icons.js';
 import { count, href, more, text, time } from './parts.js';
 import { draw } from './store.js';
@@ -36,7 +37,7 @@ const MARKS = {
  * @property {{all: number, changed: number, conflicts: number, deleted: number, leftOut: number}} counts At any depth.
  */
 
-const filter = { words: '', mark: '' };
+const filter = remembered('files', { words: '', mark: '' });
 /** By path: what the operator has opened or closed, and how many rows a folder shows.
  * @type {{open: Map<string, boolean>, rows: Map<string, number>}} */
 const chosen = { open: new Map(), rows: new Map() };
@@ -81,14 +82,12 @@ const isFiltered = () => filter.words.trim() !== '' || filter.mark !== '';
 
 /** @param {SharedFile[]} files @param {string} since */
 function build(files, since) {
-  const words = filter.words.toLowerCase().split(/\s+/);
+  const hasWords = filter.words.trim() ? matcher(filter.words) : () => true;
   const longAgo = isFiltered() ? '' : new Date(Date.now() - DELETED_SHOWN_MS).toISOString();
   const top = newFolder('');
   for (const one of files) {
-    const path = one.file.toLowerCase();
     const isForgotten = one.deleted && !isRecent(one, longAgo);
-    if (!isForgotten && MARKS[filter.mark].fits(one, since) && words.every(word => path.includes(word)))
-      insert(top, one, since);
+    if (!isForgotten && MARKS[filter.mark].fits(one, since) && hasWords(one.file)) insert(top, one, since);
   }
   return top;
 }

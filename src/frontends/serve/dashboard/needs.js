@@ -1,6 +1,6 @@
 // "Needs you": the list of blocked machines, pending items and stalled tasks, and which one is open.
 
-import { command, forget, outcome, refusalAt } from './actions.js';
+import { command, forget, GUARD_MS, outcome, refusalAt } from './actions.js';
 import { answers } from './answers.js';
 import { blockedMachines, blocksMachine, machineArticle, machineRow } from './blocked_machines.js';
 import { conflictView } from './conflict.js';
@@ -9,7 +9,7 @@ import { evidence } from './evidence.js';
 import { icon } from './icons.js';
 import { age, count, failure, group, href, more, phone, section, taskLink, text, time, withCode } from './parts.js';
 import { entryText } from './people.js';
-import { blocksWork, isSameItem, stalledDetails, stalledItems, stalledRow } from './stalled.js';
+import { blocksWork, isSameItem, stalledCount, stalledDetails, stalledItems, stalledRow } from './stalled.js';
 import { stepList } from './steps.js';
 import { draw, read, readOnce, update } from './store.js';
 import {
@@ -24,8 +24,8 @@ import {
   titleOf,
 } from './workspace.js';
 
-/** A click must not answer a case that has just appeared under the pointer. */
-export const GUARD_MS = 700;
+/** More items are read this many steps before the end of the list. */
+const STEPS_AHEAD = 10;
 
 /** @type {Record<string, string>} */
 const KINDS = {
@@ -133,7 +133,7 @@ const needs = () => [...blockedMachines(), ...cases(), ...stalledItems()].sort((
 /** The pending items and stalled tasks beyond the limit of the list. */
 function unlistedCount() {
   const { data } = pending();
-  return (data?.total ?? 0) + (data?.stalled?.count ?? 0) - cases().length - stalled().length;
+  return (data?.total ?? 0) + (data?.stalled?.count ?? 0) - cases().length - sizeOf(stalledItems());
 }
 
 export const hasBlockedMachine = () => needs().some(one => rankOf(one) === RANKS.blocksMachine);
@@ -161,10 +161,16 @@ function choose(one) {
 /** @param {string} id */
 export const showCase = id => update(state, { linked: id });
 
+/** Unless the last request for more is still on its way. */
+const readMore = () => update(limits, { cases: Math.max(limits.cases, 2 * cases().length, 2 * stalled().length) });
+
 /** @param {number} by */
 export function stepCase(by) {
   const list = oncePerFile(unanswered());
-  const next = list[Math.max(0, list.findIndex(isOpenRow) + by)];
+  const index = Math.max(0, list.findIndex(isOpenRow) + by);
+  if (index >= list.length - STEPS_AHEAD && unlistedCount() > 0) readMore();
+
+  const next = list[index];
   if (next) choose(next);
 }
 
@@ -272,8 +278,9 @@ function conflictArticle(one, ending) {
     siblings.findIndex(other => other.id === one.id),
   );
   function next() {
-    if (index + 1 === siblings.length && siblings.length < (one.whole_file?.count ?? 0)) limits.cases *= 2;
-    choose(siblings[(index + 1) % siblings.length]);
+    const hasUnlisted = siblings.length < (one.whole_file?.count ?? 0);
+    if (hasUnlisted) readMore();
+    if (index + 1 < siblings.length || !hasUnlisted) choose(siblings[(index + 1) % siblings.length]);
   }
 
   const disabled = state.guarded !== 0;
@@ -382,14 +389,16 @@ function freeze() {
 
 /** As in the tab, each stalled task counts.
  * @param {Need[]} part */
-const sizeOf = part => part.reduce((sum, one) => sum + (isStalled(one) ? one.tasks.length : 1), 0);
+const sizeOf = part => part.reduce((sum, one) => sum + (isStalled(one) ? stalledCount(one) : 1), 0);
 
 function list() {
   const shown = [...(state.frozen ?? unanswered())];
   if (state.open && phone.matches && !shown.some(one => same(one, state.open))) shown.unshift(state.open);
+  // Which group the unlisted items belong to is unknown, so no number would be true.
+  const isWhole = unlistedCount() <= 0;
   /** @param {string} title @param {Need[]} part */
   const rows = (title, part) =>
-    part.length > 0 && [group(title, sizeOf(part)), h('ul', {}, oncePerFile(part).map(row))];
+    part.length > 0 && [group(title, isWhole ? sizeOf(part) : undefined), h('ul', {}, oncePerFile(part).map(row))];
   return shown.length === 0
     ? calm()
     : h(
@@ -415,7 +424,7 @@ export function needsSection() {
       failure(error),
       !beside && receipt,
       data && list(),
-      rest > 0 && more(count(rest, 'more item'), () => update(limits, { cases: limits.cases * 2 })),
+      rest > 0 && more(count(rest, 'more item'), readMore),
     ),
     beside && h('div', { id: 'case' }, article(beside), receipt),
   ];

@@ -1,9 +1,10 @@
 // Pausing the fleet, and what is paused.
 
-import { act, button, outcome } from './actions.js';
+import { act, button, isBusy, outcome } from './actions.js';
 import { h } from './dom.js';
 import { icon } from './icons.js';
 import { clock, text } from './parts.js';
+import { seenPauses } from './seen.js';
 import { status } from './workspace.js';
 
 const place = 'pauses';
@@ -29,12 +30,16 @@ function notice({ channel, by, until, reason }) {
         '. Agents finish the tasks that they have claimed.',
       ),
     ),
-    button('Resume', { place, words }),
+    button('Resume', { place, words, seen: seenPauses(pauses()) }),
   );
 }
 
-export const pauseButton = () =>
-  !pauses().some(pause => pause.channel === null) &&
-  h('button', { class: 'button', title: 'strata pause', onclick: () => act({ place, words: ['pause'] }) }, 'Pause');
+export function pauseButton() {
+  if (pauses().some(pause => pause.channel === null)) return null;
+
+  const pause = { place, words: ['pause'], seen: seenPauses(pauses()) };
+  const onclick = () => isBusy() || act(pause);
+  return h('button', { class: 'button', title: 'strata pause', 'aria-disabled': isBusy(), onclick }, 'Pause');
+}
 
 export const pauseNotices = () => [pauses().map(notice), outcome(place)];

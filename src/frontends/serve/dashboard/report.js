@@ -2,6 +2,7 @@
 
 import { h } from './dom.js';
 import { bound, field, select } from './fields.js';
+import { remembered } from './filters.js';
 import { lanes } from './lanes.js';
 import { capital, clock, count, details, failure, sheet, span, text } from './parts.js';
 import { lengths, reportLists } from './report_lists.js';
@@ -21,7 +22,7 @@ const PERIODS = [
 // In the chart's own units, in which a step is 1 wide, and the most jobs are 100 high.
 const BAND_HEIGHT = 8;
 
-const choice = { period: '', since: '', until: '' };
+const choice = remembered('report', { period: '', since: '', until: '' });
 
 function periodWords() {
   if (choice.period !== 'other') return choice.period ? [`--since=${choice.period}`] : [];
@@ -97,7 +98,7 @@ function figures(report) {
 /** @param {PeriodReport} last If its run was idle, it has the report of the previous one. */
 function content(last) {
   const report = last.previous ?? last;
-  const lists = reportLists(report);
+  const lists = reportLists(report, periodWords());
   // A task's sheet finds the answers to its pending item only among those that were read.
   limits.cases = Math.max(limits.cases, report.waiting.cases.length);
 

@@ -18,7 +18,7 @@ import {
   withCode,
 } from './parts.js';
 import { partLinks, reviewInOrder } from './review.js';
-import { update } from './store.js';
+import { readOnce, update } from './store.js';
 import { agents, board } from './workspace.js';
 
 /** A task in one of these states has an attempt to look at. */
@@ -120,13 +120,28 @@ function worthALook({ unchecked, no_code, not_landed, remarks }) {
 /** @param {{id: string, title: string}} item */
 const pendingRow = ({ id, title }) => h('a.you', { href: href({ case: id }) }, text(title));
 
-/** What needs an operator comes first.
+/** The lists that a review walks through.
  * @param {PeriodReport} report */
-export function reportLists(report) {
+function reviewedLists({ failed, causes = [], done, cancelled }) {
+  return [failed, ...causes.filter(cause => cause.needs_you), done, cancelled];
+}
+
+/** @param {PeriodReport} report */
+const reviewedTasks = report => reviewedLists(report).flatMap(({ tasks }) => tasks.map(task => String(task.seq)));
+
+/** @param {string[]} period */
+async function readAllTasks(period) {
+  const { data } = await readOnce('report', [...period, '--limit=0']);
+  return data ? reviewedTasks(data.previous ?? data) : [];
+}
+
+/** What needs an operator comes first.
+ * @param {PeriodReport} report @param {string[]} period Its options. */
+export function reportLists(report, period) {
   const { done, failed, cancelled, other_waiting, causes = [] } = report;
   const urgent = causes.filter(cause => cause.needs_you);
-  const reviewed = [failed, ...urgent, done, cancelled];
-  reviewInOrder(reviewed.flatMap(({ tasks }) => tasks.map(task => String(task.seq))));
+  const isCut = reviewedLists(report).some(({ count, tasks }) => count > tasks.length);
+  reviewInOrder(reviewedTasks(report), isCut ? () => readAllTasks(period) : undefined);
 
   return [
     list('Failed', failed, failed.tasks.map(endedRow)),

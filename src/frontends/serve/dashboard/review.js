@@ -2,6 +2,7 @@
 
 import { h } from './dom.js';
 import { href } from './parts.js';
+import { draw } from './store.js';
 
 /** A task's address names one of these, or none for its story. */
 const PARTS = [
@@ -15,9 +16,27 @@ const PARTS = [
  * @type {string[]} */
 let order = [];
 
-/** @param {string[]} tasks */
-export function reviewInOrder(tasks) {
+/** Reads the whole order, if the report has listed only a part of it. @type {(() => Promise<string[]>) | undefined} */
+let readAll;
+let isWhole = true;
+
+/** @param {string[]} tasks @param {typeof readAll} reader */
+export function reviewInOrder(tasks, reader) {
   order = [...new Set(tasks)];
+  readAll = reader;
+  isWhole = !reader;
+}
+
+/** The walk goes through all tasks, so its first step reads the rest. */
+async function completeOrder() {
+  const [reader, known] = [readAll, order];
+  readAll = undefined;
+  const all = (await reader?.()) ?? [];
+  if (order !== known || all.length === 0) return;
+
+  order = [...new Set([...all, ...known])];
+  isWhole = true;
+  draw();
 }
 
 /** @param {string} task @param {string} part */
@@ -40,6 +59,7 @@ export const partLinks = task =>
 
 /** @param {string} task @param {string} shown The part. It stays the same for the next task. */
 export function reviewBar(task, shown) {
+  if (readAll) completeOrder();
   const place = order.indexOf(task);
   const previous = order[place - 1];
   const next = order[place + 1];
@@ -48,7 +68,7 @@ export function reviewBar(task, shown) {
   );
   const steps = place >= 0 && [
     keyed('Report', 'r', { href: '#report' }),
-    h('span.soft', {}, `${place + 1} of ${order.length}`),
+    h('span.soft', {}, `${place + 1} of ${isWhole ? '' : 'more than '}${order.length}`),
     previous && keyed('Previous', 'k', { href: address(previous, shown) }),
     next && keyed('Next', 'j', { href: address(next, shown) }),
   ];

@@ -4,13 +4,15 @@ import { forget } from './actions.js';
 import { current } from './address.js';
 import { find, h } from './dom.js';
 import { operationSheet } from './evidence.js';
-import { factSheet, factsSection } from './facts.js';
+import { factSheet, newFactSheet } from './fact_sheet.js';
+import { factsSection } from './facts.js';
 import { enterFiles, filesView } from './files.js';
 import { keysSheet } from './keys.js';
 import { machinesView } from './machines.js';
 import { showCase } from './needs.js';
 import { enterOverview, overview } from './overview.js';
 import { reportSheet } from './report.js';
+import { forgetScroll } from './scroll_memory.js';
 import { draw } from './store.js';
 import { addSheet } from './task_forms.js';
 import { taskSheet } from './task_sheet.js';
@@ -26,7 +28,7 @@ const VIEWS = {
   files: { draw: filesView, subjects: ['file', 'folder', 'changes'], enter: enterFiles },
   machines: { draw: machinesView, subjects: ['replicas'] },
   timeline: { draw: timelineSection, subjects: ['agent', 'path', 'lock'] },
-  facts: { draw: factsSection, subjects: ['fact'] },
+  facts: { draw: factsSection, subjects: ['fact', 'set'] },
 };
 
 /** @type {Map<string, (name: string, detail: string, part: string) => View>} */
@@ -35,6 +37,7 @@ const SHEETS = new Map(
     task: taskSheet,
     add: addSheet,
     fact: factSheet,
+    set: newFactSheet,
     operation: operationSheet,
     report: reportSheet,
     keys: keysSheet,
@@ -63,6 +66,7 @@ const viewOf = kind =>
 export const currentView = () => VIEWS[current.view]?.draw();
 
 function closeSheet() {
+  forgetScroll();
   forget('sheet');
   history.replaceState(null, '', current.hash || '/');
   draw();

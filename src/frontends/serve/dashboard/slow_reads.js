@@ -51,6 +51,11 @@ export function readSlowly(command, words, slot, signs) {
   return one.reply;
 }
 
+/** After the operator's own action, or on request, no old reply may stay for a rest. */
+export function repeatSlowReads() {
+  for (const one of reads.values()) one.words = '';
+}
+
 document.addEventListener('drawn', () => {
   for (const [slot, one] of reads) {
     if (!one.isWanted) reads.delete(slot);

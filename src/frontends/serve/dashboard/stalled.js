@@ -5,6 +5,8 @@ import { icon } from './icons.js';
 import { count, href, sentence, taskLink, text } from './parts.js';
 import { board, stalled } from './workspace.js';
 
+const TASKS_NAMED = 10;
+
 /** A pause stalls many tasks in the same way. They form one item.
  * @returns {StalledItem[]} */
 export function stalledItems() {
@@ -36,10 +38,18 @@ export function blocksWork({ tasks: [{ seq, cause }] }) {
   return isCut || isInGroup || waiting.tasks.some(task => task.depends.includes(seq));
 }
 
+/** It may have more tasks than the list of pending items has room for.
+ * @param {StalledItem} item */
+export const stalledCount = ({ tasks }) => tasks[0].alike ?? tasks.length;
+
 /** @param {StalledItem} item */
-function titleOf({ tasks }) {
-  if (tasks.length === 1) return `#${tasks[0].seq} ${tasks[0].title}`;
-  return `${count(tasks.length, 'task')}: ${tasks.map(task => `#${task.seq}`).join(', ')}`;
+function titleOf(item) {
+  const { tasks } = item;
+  const all = stalledCount(item);
+  if (all === 1) return `#${tasks[0].seq} ${tasks[0].title}`;
+
+  const named = tasks.slice(0, TASKS_NAMED).map(task => `#${task.seq}`);
+  return `${count(all, 'task')}: ${named.join(', ')}${all > named.length ? ', …' : ''}`;
 }
 
 /** A paused task is "ready", and that icon would suggest that all is well.
@@ -55,6 +65,7 @@ export function stalledRow(item) {
 /** @param {StalledItem} item */
 export function stalledDetails(item) {
   const [first] = item.tasks;
+  const unlisted = stalledCount(item) - item.tasks.length;
   return [
     h(
       'header',
@@ -63,8 +74,8 @@ export function stalledDetails(item) {
       h('h3', {}, text(titleOf(item))),
       h('p.meanwhile', {}, sentence(first.why)),
     ),
-    item.tasks.length === 1
+    stalledCount(item) === 1
       ? h('a.link', { href: href({ task: String(first.seq) }) }, 'The task and its history')
-      : h('div', {}, item.tasks.map(taskLink)),
+      : h('div', {}, item.tasks.map(taskLink), unlisted > 0 && h('p.soft', {}, `and ${count(unlisted, 'more task')}`)),
   ];
 }

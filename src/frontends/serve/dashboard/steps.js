@@ -4,7 +4,9 @@ import { button, commandLine } from './actions.js';
 import { h } from './dom.js';
 import { bound, discard, draft } from './fields.js';
 import { capital, href, text, withCode } from './parts.js';
-import { read, readOnce } from './store.js';
+import { seenTask } from './seen.js';
+import { read } from './store.js';
+import { beforeCancel } from './task_dependencies.js';
 
 /** The commands of steps that the server runs. */
 const ACTIONS = 'accept add assign budget cancel dep landing reject release reopen reply resume update'.split(' ');
@@ -41,15 +43,6 @@ export function terminalStep(step) {
 
 /** @typedef {{place: 'case' | 'sheet', disabled?: boolean, done?: () => void}} StepOptions */
 
-/** A step's command works in other states too, and the dashboard may be behind. So this reads the task again.
- * @param {Diagnosis} shown @returns {Promise<Failure | undefined>} */
-async function refuseIfChanged({ seq, cause }) {
-  const { data: task, error } = await readOnce('show', ['--', String(seq)]);
-  if (!task) return error;
-  if (task.diagnosis?.cause === cause) return undefined;
-  return { code: 'changed', message: `task ${seq} has changed, and is now ${task.state}`, hint: 'nothing was done' };
-}
-
 /** The limit of the whole budget, not one for some agents or tasks.
  * @param {string} name */
 function presentLimit(name) {
@@ -84,8 +77,10 @@ function stepButton(diagnosis, step, number, { place, disabled, done }) {
   }
 
   const key = h('kbd', { 'aria-hidden': true }, number);
-  const action = { place, words, check: () => refuseIfChanged(diagnosis), done: succeeded };
-  return button([key, h('span', {}, labelOf(step))], action, { input, disabled });
+  // A step's command works in other states too.
+  const seen = seenTask(diagnosis.seq, { diagnosis: { cause: diagnosis.cause } });
+  const action = { place, words, seen, done: succeeded };
+  return button([key, h('span', {}, labelOf(step))], action, { input, disabled, ...beforeCancel(argv) });
 }
 
 /** @param {Diagnosis} diagnosis @param {StepOptions} options */

@@ -53,7 +53,8 @@ function keep(slot, words, { data, error }, earlier) {
   const restored = earlier && data && parseInt(data.next) < parseInt(earlier.next);
   if (earlier && data) {
     const limit = Number(words.find(word => word.startsWith('--limit='))?.split('=')[1]);
-    const entries = [...earlier.entries, ...data.entries];
+    // A machine that was offline sends entries of the past.
+    const entries = [...earlier.entries, ...data.entries].sort((a, b) => a.time.localeCompare(b.time));
     data = { ...data, entries: entries.slice(-limit), more: earlier.more || entries.length > limit };
   }
   replies.set(slot, { data: data ?? replies.get(slot)?.data, error, asked: restored ? '' : JSON.stringify(words) });

@@ -2,107 +2,147 @@
 
 import { button, outcome, withArguments } from './actions.js';
 import { find, h } from './dom.js';
-import { bound, discard, draft, field, select } from './fields.js';
-import { sheet } from './parts.js';
+import { changedFields, discardForm, disputedFields, disputes, editedInput, editForm } from './edit_form.js';
+import { field, select } from './fields.js';
+import { more, sheet } from './parts.js';
+import { pick, seenState, seenTask } from './seen.js';
+import { draw } from './store.js';
+import { beforeCancel, dependencyActions, dependentsOf } from './task_dependencies.js';
 import { board } from './workspace.js';
+
+const place = 'sheet';
 
 const PRIORITIES = [['0', '0, first'], ['1'], ['2'], ['3'], ['4', '4, last']];
 
-/** The fields have the names of their options.
- * @param {Record<string, string>} form @param {Record<string, string>} saved */
-function fields(form, saved) {
+/** The fields have the names of their options. */
+const LABELS = {
+  title: 'Title',
+  data: 'Description',
+  priority: 'Priority',
+  for: 'For',
+  after: 'After',
+  every: 'Every',
+};
+/** The member of a task that each field shows. @type {Record<string, keyof WholeTask>} */
+const MEMBERS = { title: 'title', data: 'data', priority: 'priority', for: 'agent', every: 'every' };
+
+/** @param {import('./edit_form.js').EditForm} form */
+function taskFields(form) {
+  const { saved } = form;
   /** @param {string} name */
-  const props = name => ({ ...bound(form, name, saved[name]), form: 'save' });
+  const props = name => editedInput(form, name);
   return [
-    field('Title', h('input', { ...props('title'), required: true, autofocus: !saved.title })),
-    field('Description', h('textarea', props('data'))),
+    field(LABELS.title, h('input', { ...props('title'), required: true, autofocus: !saved.title })),
+    field(LABELS.data, h('textarea', props('data'))),
     h(
       'div.fields',
       {},
-      field('Priority', select('Priority', props('priority'), PRIORITIES)),
-      field('For', h('input', { ...props('for'), list: 'agent-names', placeholder: 'any agent' })),
-      'after' in saved && field('After', h('input', { ...props('after'), placeholder: '41, 42' })),
-      'every' in saved && field('Every', h('input', { ...props('every'), placeholder: '0 7 * * *' })),
+      field(LABELS.priority, select(LABELS.priority, props('priority'), PRIORITIES)),
+      field(LABELS.for, h('input', { ...props('for'), list: 'agent-names', placeholder: 'any agent' })),
+      'after' in saved && field(LABELS.after, h('input', { ...props('after'), placeholder: '41, 42' })),
+      'every' in saved && field(LABELS.every, h('input', { ...props('every'), placeholder: '0 7 * * *' })),
     ),
+    disputes(form, LABELS),
   ];
 }
 
-/** Only what the person has changed, so that an agent's change to another field stays.
- * @param {Record<string, string>} form @param {Record<string, string>} saved @returns {Word[]} */
-const options = (form, saved) =>
-  Object.entries(form).flatMap(([name, value]) =>
-    value === saved[name] ? [] : [`--${name}`, ['data', 'title'].includes(name) ? { text: value } : value],
-  );
+/** @param {string} name @param {string} value @returns {Word[]} */
+function option(name, value) {
+  if (name === 'after') return ['--after', value.replaceAll('#', '').trim()];
+  return [`--${name}`, ['data', 'title'].includes(name) ? { text: value } : value];
+}
 
 export function addSheet() {
-  const form = draft('new task');
-  const blank = { title: '', data: '', priority: '2', for: '', after: '', every: '' };
-  const { title, after = '', ...rest } = form;
-  const numbers = after
-    .split(/[\s,#]+/)
-    .filter(Boolean)
-    .join(',');
-  const words = ['add', ...withArguments([{ text: title || 'TITLE' }], options({ ...rest, after: numbers }, blank))];
+  const form = editForm('new task', { title: '', data: '', priority: '2', for: '', after: '', every: '' });
+  const options = changedFields(form).flatMap(name => (name === 'title' ? [] : option(name, form.typed[name])));
+  const words = ['add', ...withArguments([{ text: form.typed.title || 'TITLE' }], options)];
   function done() {
-    discard('new task');
+    discardForm('new task');
     find('dialog input')?.focus();
   }
   return sheet(
     'Task',
     'Add a task',
-    fields(form, blank),
-    button('Add', { place: 'sheet', words, done }, { id: 'save' }),
+    taskFields(form),
+    button('Add', { place, words, seen: null, done }, { id: 'save' }),
     outcome('sheet'),
   );
 }
 
-/** @param {WholeTask} rule */
-function ruleActions(rule) {
-  const id = String(rule.seq);
-  const place = 'sheet';
-  const pause = ['update', id, '--state', 'paused'];
-  const resume = ['update', id, '--state', 'open'];
+/** @param {WholeTask} task */
+function changeForm(task) {
+  const subject = `task ${task.seq}`;
+  /** @type {Record<string, string>} */
+  const saved = { title: task.title, data: task.data ?? '', priority: String(task.priority), for: task.agent };
+  if (task.every) saved.every = task.every;
+
+  const form = editForm(subject, saved);
+  const changed = changedFields(form);
+  const members = changed.map(name => MEMBERS[name]);
+  const save = {
+    place,
+    words: ['update', String(task.seq), ...changed.flatMap(name => option(name, form.typed[name]))],
+    seen: seenTask(task.seq, pick(task, members)),
+    done: () => discardForm(subject),
+  };
+  function discardChanges() {
+    discardForm(subject);
+    draw();
+  }
+
   return [
-    button('Start now', { place, words: ['update', id, '--start-now'] }),
-    rule.state === 'recurring'
-      ? button('Pause the rule', { place, words: pause, undo: resume })
-      : button('Resume the rule', { place, words: resume, undo: pause }),
+    taskFields(form),
+    button('Save', save, { id: 'save', disabled: changed.length === 0 || disputedFields(form).length > 0 }),
+    changed.length > 0 && more('Discard my changes', discardChanges),
   ];
+}
+
+/** Reopening clears a reason and the attempts, and takes back nothing that the cancellation has set off.
+ * So it is an exact undo only for a task that had none of these.
+ * @param {WholeTask} task */
+function reopeningIsExact(task) {
+  const isOpen = ['ready', 'waiting', 'deferred'].includes(task.state);
+  const isPlain = !task.group && task.parent === null && !task.recurring && !task.undoes;
+  const isUntried = task.retries === 0 && !task.reason && !task.result;
+  return isOpen && isPlain && isUntried && dependentsOf(String(task.seq))?.tasks.length === 0;
+}
+
+/** @param {WholeTask} task */
+function cancelButton(task) {
+  const id = String(task.seq);
+  const words = ['cancel', id];
+  const reopen = { words: ['reopen', id], seen: seenTask(id, { state: 'cancelled' }) };
+  const undo = reopeningIsExact(task) ? reopen : undefined;
+  return button('Cancel the task', { place, words, seen: seenState(task), undo }, beforeCancel(words));
 }
 
 /** @param {WholeTask} task @param {string[]} offered The commands that have a button further up. */
 export function taskActions(task, offered) {
   const id = String(task.seq);
-  const place = 'sheet';
-  const reopen = button('Reopen', { place, words: ['reopen', id] });
+  /** @param {string} label @param {string[]} words */
+  const offer = (label, ...words) => button(label, { place, words, seen: seenState(task) });
+
   // An undo that was called off cannot be reopened.
   if (task.undoes && task.state === 'cancelled') return null;
-  if (['done', 'cancelled'].includes(task.state)) return h('div.decide', {}, reopen);
-  const form = draft(`task ${id}`);
-  /** @type {Record<string, string>} */
-  const saved = { title: task.title, data: task.data ?? '', priority: String(task.priority), for: task.agent };
-  if (task.every) saved.every = task.every;
-  const changes = options(form, saved);
+  if (['done', 'cancelled'].includes(task.state)) return h('div.decide', {}, offer('Reopen', 'reopen', id));
+
   const first = String(board().data?.ready.tasks[0]?.seq ?? id);
+  const hasFailed = task.state === 'failed';
   return h(
     'div.decide',
     {},
-    fields(form, saved),
-    button(
-      'Save',
-      { place, words: ['update', id, ...changes], done: () => discard(`task ${id}`) },
-      { id: 'save', disabled: changes.length === 0 },
-    ),
-    task.state === 'ready' &&
-      first !== id &&
-      button('Move to the top', { place, words: ['move', id, '--before', first] }),
-    task.state === 'failed' && !offered.includes('reopen') && reopen,
-    task.state === 'failed' && button('Restart from scratch', { place, words: ['reopen', id, '--fresh'] }),
-    task.every && ruleActions(task),
-    task.holder &&
-      !offered.includes('release') &&
-      button('Release the claim', { place, words: ['release', id, '--force'] }),
-    !offered.includes('cancel') &&
-      button('Cancel the task', { place, words: ['cancel', id], undo: task.undoes ? undefined : ['reopen', id] }),
+    changeForm(task),
+    !task.every && dependencyActions(task),
+    task.state === 'ready' && first !== id && offer('Move to the top', 'move', id, '--before', first),
+    hasFailed && !offered.includes('reopen') && offer('Reopen', 'reopen', id),
+    hasFailed && offer('Restart from scratch', 'reopen', id, '--fresh'),
+    task.every && [
+      offer('Start now', 'update', id, '--start-now'),
+      task.state === 'recurring'
+        ? offer('Pause the rule', 'update', id, '--state', 'paused')
+        : offer('Resume the rule', 'update', id, '--state', 'open'),
+    ],
+    task.holder && !offered.includes('release') && offer('Release the claim', 'release', id, '--force'),
+    !offered.includes('cancel') && cancelButton(task),
   );
 }

@@ -80,7 +80,7 @@ function comments(task) {
     group('Comments', task.comments.length),
     task.comments.map(one => h('div', {}, h('p.soft', {}, who(one.author), ', ', time(one.time)), prose(one.text))),
     input,
-    button('Comment', { place: 'sheet', words, done: () => discard(subject) }, { id: 'comment' }),
+    button('Comment', { place: 'sheet', words, seen: null, done: () => discard(subject) }, { id: 'comment' }),
   ];
 }
 
@@ -165,9 +165,8 @@ function ofAttempt(attempts, part, number) {
 
 /** @param {WholeTask} task @param {string} part @param {string} number */
 function content(task, part, number) {
-  if (part === 'diff') return [diffView(task), decisions(task)];
-
   const { data, error } = read('output --attempts', ['--', String(task.seq)]);
+  if (part === 'diff') return [(data || error) && diffView(task, data?.attempts ?? []), decisions(task)];
   if (part !== 'transcript' && part !== 'check') return story(task, data?.attempts);
   return [failure(error), data && ofAttempt(data.attempts, part, number), decisions(task)];
 }

@@ -5,6 +5,7 @@ import { post } from './connection.js';
 import { find, h } from './dom.js';
 import { bound, discard, draft, field } from './fields.js';
 import { failure, group, taskLink } from './parts.js';
+import { seenTask } from './seen.js';
 import { update } from './store.js';
 
 /** @type {[keyof UndoPlan, string][]} */
@@ -34,8 +35,10 @@ function dependentsOption(hasDependents) {
   return [state.withDependents ? '--with-dependents' : '--alone'];
 }
 
-/** @param {string} id @param {UndoPlan} lists */
-function questions(id, lists) {
+/** @param {WholeTask} task @param {UndoPlan} lists */
+function questions(task, lists) {
+  const id = String(task.seq);
+  const seen = seenTask(id, { state: task.state, change: { ranges: task.change?.ranges } });
   const form = draft(`undo ${id}`);
   const hasDependents = lists.dependents.length + lists.sharing.length > 0;
   const options = [...dependentsOption(hasDependents), ...(form.comment ? ['--comment', { text: form.comment }] : [])];
@@ -61,8 +64,8 @@ function questions(id, lists) {
     hasDependents && h('label.name', {}, alsoDependents, 'Undo those landed tasks too'),
     h('label.name', {}, landNow, 'Check and land the revert now'),
     field('What was wrong? The next agent reads it.', h('textarea', bound(form, 'comment'))),
-    button('Undo, and do it again', { place: 'sheet', words: ['undo', id, '--again', ...options], done }),
-    button('Undo, and drop it', { place: 'sheet', words: ['undo', id, '--drop', ...options], done }),
+    button('Undo, and do it again', { place: 'sheet', words: ['undo', id, '--again', ...options], seen, done }),
+    button('Undo, and drop it', { place: 'sheet', words: ['undo', id, '--drop', ...options], seen, done }),
   ];
 }
 
@@ -73,5 +76,5 @@ export function undoForm(task) {
   const id = String(task.seq);
   const { data, error } = state.task === id ? state.plan : {};
   const start = h('button.button', { 'data-key': 'u', onclick: () => plan(id) }, 'Undo…', h('kbd', {}, 'u'));
-  return h('div.decide', { id: 'undo' }, data ? questions(id, data) : h('div.holds', {}, start), failure(error));
+  return h('div.decide', { id: 'undo' }, data ? questions(task, data) : h('div.holds', {}, start), failure(error));
 }

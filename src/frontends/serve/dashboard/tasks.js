@@ -3,11 +3,13 @@
 import { act, command, outcome } from './actions.js';
 import { h } from './dom.js';
 import { bound, search } from './fields.js';
+import { remembered } from './filters.js';
 import { graph } from './graph.js';
 import { icon } from './icons.js';
 import { landingQueue } from './landing.js';
 import { capital, clock, count, failure, group, href, more, phone, section, taskLink, text, who } from './parts.js';
 import { pauseButton, pauseNotices } from './pauses.js';
+import { seenState } from './seen.js';
 import { read, update } from './store.js';
 import { board, caseBefore, coordinatorIsElsewhere, limits, openCount } from './workspace.js';
 
@@ -17,8 +19,8 @@ const STATES_NAMED = 4;
 const FIRST_CARDS = 7;
 const MORE_CARDS = 30;
 
-export const taskView = { asGraph: false, centre: '' };
-const filter = { text: '' };
+export const taskView = remembered('task view', { asGraph: false, centre: '' });
+const filter = remembered('tasks', { text: '' });
 /** How many cards a person has asked to see. @type {Partial<Record<Column, number>>} */
 const lengths = {};
 /** The ready tasks do not change during a drag. @type {{task?: Task, over?: Task, among?: Task[]}} */
@@ -28,7 +30,7 @@ const drag = {};
 function move(list, task, target) {
   if (!target || target === task) return;
   const side = list.indexOf(target) < list.indexOf(task) ? '--before' : '--behind';
-  act({ place: 'tasks', words: ['move', String(task.seq), side, String(target.seq)] });
+  act({ place: 'tasks', words: ['move', String(task.seq), side, String(target.seq)], seen: seenState(task) });
 }
 
 /** @param {Task[]} list @param {Task} task @returns {Props} */

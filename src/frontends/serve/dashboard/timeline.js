@@ -3,9 +3,11 @@
 import { command } from './actions.js';
 import { h } from './dom.js';
 import { bound, search, select } from './fields.js';
+import { remembered } from './filters.js';
 import { capital, failure, group, href, more, phone, section, text, time } from './parts.js';
 import { entryText } from './people.js';
 import { read, update } from './store.js';
+import { MEANINGS } from './timeline_names.js';
 
 const KINDS = [
   ['', 'Any kind'],
@@ -28,11 +30,12 @@ const TIMES = [
 /** @type {Record<string, number>} */
 const MINUTES = { '10m': 10, '1h': 60, '1d': 24 * 60, '7d': 7 * 24 * 60 };
 const MESSAGES_SEARCHED = 500;
+const MEANINGS_SHOWN = 8;
 const NO_FILTER = { by: '', task: '', file: '', key: '', kind: '', since: '' };
 
 /** The fields have the names of their options. */
-const filter = { ...NO_FILTER };
-const shows = { internal: false };
+const filter = remembered('timeline', NO_FILTER);
+const shows = remembered('internal entries', { internal: false });
 const lengths = { timeline: 30, recent: phone.matches ? 6 : 12, sheet: 30 };
 
 /** @param {Partial<typeof filter>} only */
@@ -105,8 +108,29 @@ export function recentChanges() {
   return section({ id: 'recent', title: 'Recent changes', tools }, entries([HIDE_INTERNAL], 'recent', 'recent'));
 }
 
+/** What was typed counts as an exact name if it has an entry. Else it is a part of a name.
+ * @param {keyof typeof MEANINGS} option @returns {{name: string, note?: View}} */
+function meaningOf(option) {
+  const typed = filter[option].trim();
+  if (!typed) return { name: '' };
+
+  const { data, error } = read('log --all', [`--${option}=${typed}`, '--limit=1']);
+  const meanings = error || data?.entries.length === 0 ? MEANINGS[option](typed) : [];
+  if (meanings.length === 0) return { name: typed };
+  if (meanings.length === 1)
+    return { name: meanings[0].name, note: h('p.soft', {}, 'Showing ', text(meanings[0].label)) };
+
+  const choices = meanings
+    .slice(0, MEANINGS_SHOWN)
+    .map(({ name, label }) => h('button.link', { onclick: () => update(filter, { [option]: name }) }, text(label, 60)));
+  const rest = meanings.length - choices.length;
+  return { name: typed, note: h('p.holds', {}, h('b', {}, 'Which one?'), choices, rest > 0 && `or ${rest} more`) };
+}
+
 export function timelineSection() {
-  const words = Object.entries(filter).flatMap(([name, value]) => (value.trim() ? `--${name}=${value.trim()}` : []));
+  const [by, task, file] = [meaningOf('by'), meaningOf('task'), meaningOf('file')];
+  const exact = { ...filter, by: by.name, task: task.name, file: file.name };
+  const words = Object.entries(exact).flatMap(([name, value]) => (value ? `--${name}=${value}` : []));
   const namesInternal = INTERNAL_KINDS.includes(filter.kind) || filter.key !== '' || filter.file.trim() !== '';
   const options = shows.internal || namesInternal ? words : [...words, HIDE_INTERNAL];
   const toggle = h('input', {
@@ -127,6 +151,7 @@ export function timelineSection() {
       select('Time', bound(filter, 'since'), TIMES),
       words.length > 0 && h('button.link', { onclick: () => filterTimeline({}) }, 'Clear'),
     ),
+    [by.note, task.note, file.note],
     h('label.name.toggle', {}, toggle, 'Show locks and internal messages'),
     entries(options, 'timeline', 'timeline', MINUTES[filter.since]),
   );

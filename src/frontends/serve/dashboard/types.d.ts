@@ -18,6 +18,13 @@ interface Failure {
   code: string;
   message: string;
   hint: string;
+  /** The server's answer has not arrived. */
+  isUnanswered?: boolean;
+}
+/** A read, and a part of the data that it gave. See seen.js. */
+interface Seen {
+  read: string[];
+  data: object;
 }
 interface Reply<Data> {
   data?: Data;
@@ -54,6 +61,7 @@ interface WholeTask extends Task {
   in_queue?: Landing | null;
   result: string | null;
   reason: string | null;
+  retries: number;
   commit: string;
   branch: string;
   comments: { author: string; text: string; time: string }[];
@@ -76,6 +84,7 @@ interface Diagnosis {
   why: string;
   steps: NextStep[];
   blocker?: TaskId;
+  alike?: number;
 }
 interface ChangeSize {
   files?: number;
@@ -128,6 +137,8 @@ interface Origin {
   replica: string;
 }
 interface Item extends Origin {
+  kind?: string;
+  link?: boolean;
   value: string | null;
   time: string;
   shown: boolean;
@@ -136,6 +147,7 @@ interface Fact {
   entity: string;
   attribute: string;
   pending: boolean;
+  value: string;
   items: Item[];
 }
 interface Change extends Origin {
@@ -256,6 +268,7 @@ interface Case {
     original?: string;
     problem?: string;
     files?: string[];
+    paths?: string[];
     task?: Task;
     items?: Item[];
     operation?: Operation;
@@ -452,7 +465,7 @@ interface Reads {
   'op list': Operation[];
   'op show': Operation;
   'log --all': { entries: Entry[]; more: boolean; next: string };
-  'fact get': { value: string };
+  'fact get': Fact;
   'fact list': { facts: Fact[]; more: boolean };
   search: { matches: Fact[]; more: boolean };
   history: { events: Change[]; more: boolean };
@@ -475,7 +488,7 @@ interface MarkdownElement {
 }
 
 declare const Diff: {
-  diffArrays(from: string[], to: string[]): { value: string[] }[];
+  diffArrays(from: string[], to: string[]): { value: string[]; added?: boolean; removed?: boolean }[];
   createPatch(
     name: string,
     from: string,

@@ -153,7 +153,7 @@ workspace paused by ann until resumed"
     json '.data.entries[-1].action == "held"'
 }
 
-@test "records of another copy stand where they arrived" {
+@test "records of another replica stand at their time" {
     mkdir ../other
     strata -C ../other init --new
     strata -C ../other merge-state "$PWD"
@@ -161,8 +161,34 @@ workspace paused by ann until resumed"
     strata fact set mine a 1
     strata lock git -- true
     strata merge-state ../other
-    same "$(told | grep -v ^replica | cut -d' ' -f2 | xargs)" "mine git git early"
+    same "$(told | grep -v ^replica | cut -d' ' -f2 | xargs)" "early mine git git"
     has "$(told -C ../other)" early
+}
+
+@test "late records take their places across pages, and each entry is on one page" {
+    mkdir ../other
+    strata -C ../other init --new
+    strata -C ../other merge-state "$PWD"
+    for n in 1 2 3 4 5 6; do
+        strata -C ../other fact set "there$n" a 1
+        strata fact set "here$n" a 1
+        [ "$n" != 2 ] || strata merge-state ../other
+    done
+    next=$(strata log --all --json | jq -r .data.next)
+    strata merge-state ../other
+    same "$(told --kind fact | cut -d' ' -f2 | xargs)" "$(for n in 1 2 3 4 5 6; do echo "there$n here$n"; done | xargs)"
+    same "$(told --kind fact --since "$next" | cut -d' ' -f2 | xargs)" "there3 there4 there5 there6"
+
+    for limit in 1 2 5; do
+        paged="" before=()
+        while
+            page=$(strata log --kind fact --limit "$limit" "${before[@]}" --json)
+            paged="$(jq -r '.data.entries[].entity' <<<"$page" | xargs) $paged"
+            before=(--before "$(jq -r .data.older <<<"$page")")
+            [ "$(jq .data.more <<<"$page")" = true ]
+        do :; done
+        same "$(xargs <<<"$paged")" "$(told --kind fact | cut -d' ' -f2 | xargs)"
+    done
 }
 
 @test "--follow and the cursor give what is new, from both sources" {

@@ -1,5 +1,5 @@
 /* request_ids.c - the table of requests and their answers; see request_ids.h. */
-#include "frontends/serve/agents/request_ids.h"
+#include "frontends/serve/retries/request_ids.h"
 
 #include "base/os/env.h"
 #include "base/os/file_io.h"
@@ -54,6 +54,12 @@ static void tell_of_lost_rows(const struct request_ids *ids)
         (void)fputs("strata: " ST_REQUESTS_LOST_TEXT "\n", stderr);
 }
 
+static void close_table(struct request_ids *ids)
+{
+    sqlite3_close(ids->db);
+    ids->db = NULL;
+}
+
 static bool open_table(struct request_ids *ids)
 {
     if (ids->db != NULL)
@@ -70,8 +76,7 @@ static bool open_table(struct request_ids *ids)
         return true;
     }
 
-    sqlite3_close(ids->db);
-    ids->db = NULL;
+    close_table(ids);
     return false;
 }
 
@@ -89,6 +94,9 @@ static sqlite3_stmt *prepare(struct request_ids *ids, const struct request_id *r
 static bool store(struct request_ids *ids, const struct request_id *request, unsigned status,
                   struct st_str body)
 {
+    if (!open_table(ids))
+        return false;
+
     ST_AUTO(finalize)
     sqlite3_stmt *statement = prepare(
         ids, request,
@@ -236,11 +244,16 @@ bool request_id_note(struct request_ids *ids, const struct request_id *request)
     uint64_t before_row_ms = st_clock_ms(ST_CLOCK_WALL);
     bool stored = store(ids, request, NO_ANSWER, ST_STR(""));
     st_monitor_leave(&ids->monitor);
-    if (!stored || !flush(ids))
-        return false;
+    if (stored && flush(ids)) {
+        seal(ids, before_row_ms);
+        return true;
+    }
 
-    seal(ids, before_row_ms);
-    return true;
+    /* A restore may have replaced the directory. So the next request opens the table anew. */
+    st_monitor_enter(&ids->monitor);
+    close_table(ids);
+    st_monitor_leave(&ids->monitor);
+    return false;
 }
 
 void request_id_answer(struct request_ids *ids, const struct request_id *request, unsigned status,

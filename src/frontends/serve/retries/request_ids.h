@@ -15,6 +15,18 @@
 #include "base/os/threads.h"
 #include "base/pure/buffer.h"
 
+/* Room for a UUID, or a hash in hex. Bytes. */
+#define REQUEST_ID_SIZE_MAX 128
+
+/* Whether a caller may use this as an Idempotency-Key. */
+static inline bool request_id_is_valid(const char *id)
+{
+    size_t size = 0;
+    while (id[size] > ' ' && id[size] <= '~')
+        size++;
+    return id[size] == '\0' && size > 0 && size <= REQUEST_ID_SIZE_MAX;
+}
+
 struct request_ids {
     const char *state_dir;
     struct st_monitor monitor;
