@@ -275,6 +275,12 @@ static int check_before_asking(struct st_grant_step *step, const struct st_comma
     return bring_and_check(step, grant);
 }
 
+static void note_dependency(void *files, const char *path, enum st_dependence dependence)
+{
+    (void)dependence;
+    st_buf_add_item(files, st_str_of(path));
+}
+
 static int submit_turn(struct st_grant_step *step, size_t index, struct st_command *commands,
                        size_t count, struct st_ledger_result *results)
 {
@@ -292,7 +298,10 @@ static int submit_turn(struct st_grant_step *step, size_t index, struct st_comma
         return code;
     }
     st_grant_warn_of_files(step);
-    st_grant_mark_add(step->caller, results[index].token, true);
+
+    ST_AUTO(st_buf_release) struct st_buf files = st_buf_new();
+    st_dependency_each(step, note_dependency, &files);
+    st_grant_mark_add(step->caller, results[index].token, true, st_buf_str(&files));
     return STRATA_OK;
 }
 
@@ -339,7 +348,7 @@ static int submit(strata *s, struct st_command *commands, size_t count,
         has_files = has_files || follow_grant(s, c);
         if (!has_files)
             break;
-        st_grant_mark_add(s, results[i].token, false);
+        st_grant_mark_add(s, results[i].token, false, ST_STR(""));
     }
     return code;
 }

@@ -151,3 +151,24 @@ pending_count() { # pending_count FOLDER
     gives 2 locked a "git stash -q && git pull -q --rebase && git stash pop -q && { $COUNT; }"
     gives 3 locked b "$COUNT"
 }
+
+@test "another writer's outdated save during a key loses no line silently, and a holder's own removal asks nothing" {
+    put a/MEMORY.md '# People' '- Ida likes tea.' '' '# To do' '- Book the train.'
+    begin
+    cp a/MEMORY.md read-by-editor
+    sed -i '/Ida/a - Bob is allergic to nuts.' b/MEMORY.md
+    syncs b
+    syncs a
+    (cd a && strata once --key brief -- sh -c '{ cat ../read-by-editor; echo "- Feed the cat."; } >MEMORY.md')
+    same "$(pending_count a)" 1
+    (cd a && strata track --merge MEMORY.md)
+    has "$(cat a/MEMORY.md)" "Bob is allergic"
+    has "$(cat a/MEMORY.md)" "Feed the cat"
+
+    syncs a
+    syncs b
+    sed -i '/Ida/a - Eve has moved to Bergen.' b/MEMORY.md
+    syncs b
+    (cd a && strata lock MEMORY.md -- sh -c 'sed -i /Eve/d MEMORY.md; echo "- Water the plants." >>MEMORY.md')
+    same "$(pending_count a) $(grep -c Eve a/MEMORY.md)" "0 0"
+}

@@ -139,7 +139,7 @@ export function holds() {
     w.read('update', w.add('Drop the table'), '--state', 'held');
     await sees('article', 'Drop the table');
 
-    // Only the step's own read gets through, so the dashboard stays behind.
+    // The dashboard stays behind.
     /** @type {PromiseWithResolvers<void>} */
     const { promise: mayCatchUp, resolve: catchUp } = Promise.withResolvers();
     await page.route('**/api/read', async route => {
@@ -149,7 +149,7 @@ export function holds() {
     w.read('update', '1', '--state', 'open');
     w.as('bob', 'claim', '1');
     await click('article .answer', 'Cancel it');
-    await sees('article .notice', 'Task 1 has changed, and is now claimed. Nothing was done.');
+    await sees('article .notice', 'This has changed since you saw it, so nothing was done.');
     catchUp();
     await sees('article', 'Your answer came too late');
     await page.unrouteAll({ behavior: 'wait' });

@@ -20,6 +20,7 @@ export function scene(name, steps, make = () => new World()) {
       console.log((await page.innerText('body')).slice(0, 3000), faults);
       throw error;
     } finally {
+      await page.unrouteAll({ behavior: 'ignoreErrors' });
       await page.goto('about:blank');
       await w.stop();
     }

@@ -162,11 +162,11 @@ int st_tracked_find_nearest(struct st_tracked *t, struct st_observation *seen,
         settles_conflict(&t->conflicts, f))
         return STRATA_OK;
 
-    /* Whoever gets a lock or a key reads the files afterwards. */
-    struct st_grant_times grants = st_grant_marks_read(t->s);
+    /* Whoever gets a lock or a key reads the files that it depends on afterwards. */
+    struct st_grant_times grants = st_grant_marks_of_file(t->s, f->path);
     size_t first = all.change_count;
     for (size_t i = all.change_count; i-- > 0;)
-        if (all.changes[i].arrived_ms > grants.turn_ms)
+        if (all.changes[i].arrived_ms > grants.read_ms)
             first = i;
 
     struct text_search x = {t, seen, f, st_buf_new(), .is_first = true};
@@ -174,6 +174,11 @@ int st_tracked_find_nearest(struct st_tracked *t, struct st_observation *seen,
     bool goes_on = true;
     for (size_t i = all.change_count; code == STRATA_OK && goes_on && i-- > first;)
         code = go_back(&x, all.changes[i], &goes_on);
+
+    /* The holder may have read other files too. So only clear evidence speaks for another writer. */
+    bool precedes_turn = f->nearest.verdict != NULL && f->nearest.arrived_ms <= grants.turn_ms;
+    if (precedes_turn && f->nearest.verdict->nearness != ST_NEAR_OLDER)
+        f->nearest = (struct st_nearest_facts){0};
 
     f->nearest.precedes_claim = f->nearest.arrived_ms <= grants.latest_ms;
     st_buf_release(&x.after);

@@ -5,7 +5,7 @@ import { find, h } from './dom.js';
 import { icon } from './icons.js';
 import { failure, sentence } from './parts.js';
 import { repeatSlowReads } from './slow_reads.js';
-import { draw, health, refresh } from './store.js';
+import { draw, health, refresh, update } from './store.js';
 
 /** A click must not press a button that has just appeared under the pointer. */
 export const GUARD_MS = 700;
@@ -26,8 +26,8 @@ let last;
 /** The idempotency key of an action whose answer is still missing. The same command gets it again. */
 let unanswered = { command: '', key: '' };
 let sending = false;
-/** The timer that runs for GUARD_MS after an action. */
-let guarded = 0;
+/** For GUARD_MS after an action, its address. @type {{hash?: string, timer?: number}} */
+const guarded = {};
 let copied = '';
 
 /** @param {string} word */
@@ -86,11 +86,9 @@ async function send({ words, seen }) {
 }
 
 function guard() {
-  clearTimeout(guarded);
-  guarded = setTimeout(() => {
-    guarded = 0;
-    draw();
-  }, GUARD_MS);
+  clearTimeout(guarded.timer);
+  guarded.hash = location.hash;
+  guarded.timer = setTimeout(() => update(guarded, { hash: undefined }), GUARD_MS);
 }
 
 /** @param {Action} action */
@@ -102,8 +100,8 @@ export async function act(action) {
   last = { ...action, ...(await send(action)) };
   const { error } = last;
   sending = false;
-  guard();
   if (!error) action.done?.();
+  guard();
 
   repeatSlowReads();
   refresh();
@@ -112,7 +110,7 @@ export async function act(action) {
 }
 
 /** Whether no button can be pressed now. */
-export const isBusy = () => sending || guarded !== 0 || health.error !== undefined;
+export const isBusy = () => sending || guarded.hash === location.hash || health.error !== undefined;
 
 /**
  * A button with its command. It is a form, so Enter in its input presses it.
