@@ -14,6 +14,7 @@ static const char *const flag_words[] = {"continues", "anew",    "restored",   "
 #define SAVED      "saved:"
 #define AS         "as:"
 #define COMMIT     "commit:"
+#define CHOOSES    "chooses:"
 #define BY         "by:"
 
 struct st_op st_save_header_op(const struct st_save_header *header, struct st_buf *text)
@@ -43,6 +44,10 @@ struct st_op st_save_header_op(const struct st_save_header *header, struct st_bu
     if (header->saved_ms != 0) {
         st_buf_add_text(text, " " SAVED);
         st_buf_add_u64(text, header->saved_ms);
+    }
+    if (header->chosen_conflict != 0) {
+        st_buf_add_text(text, " " CHOOSES);
+        st_buf_add_u64(text, header->chosen_conflict);
     }
     if (header->merged_ms != 0) {
         st_buf_add_text(text, " " AS);
@@ -93,6 +98,8 @@ static bool parse(const struct st_op *op, struct st_save_header *out)
             (void)st_take_decimal(&word, ST_U53_MAX, &header.undone_ms);
         if (st_take_text(&word, SAVED))
             (void)st_take_decimal(&word, ST_U53_MAX, &header.saved_ms);
+        if (st_take_text(&word, CHOOSES))
+            (void)st_take_decimal(&word, UINT32_MAX, &header.chosen_conflict);
         bool has_time =
             st_take_text(&word, AS) && st_take_decimal(&word, ST_U53_MAX, &header.merged_ms);
         if (has_time && st_take_text(&word, ":") && word.n == 16)

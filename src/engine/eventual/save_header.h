@@ -13,6 +13,7 @@
  *             for its presumed writer. A save that only records a merge has "as:MS:REPLICA" and "by:" for the
  *             latest of the merged saves. "commit:CHECKSUM:KEY" marks an import, with the text in its commit, and
  *             a hash that names its change. "saved:MS" is the file's modification time, if that is well before the record.
+ *             "chooses:ID" marks an answer that keeps one of the versions which the file had of that conflict.
  *             Unknown words are ignored.
  *
  * The operation changes no row. Releases before 0.9.0 keep it as an unknown one, also in their snapshots.
@@ -49,6 +50,7 @@ struct st_save_header {
     uint64_t undone_ms;                 /* 0: none */
     uint64_t saved_ms;                  /* 0: none */
     uint64_t merged_ms, merged_replica; /* see "as:"; 0: none */
+    uint64_t chosen_conflict;           /* see "chooses:"; 0: none */
     unsigned flags;
     char presumed_writer[ST_AGENT_SIZE_MAX + 1]; /* only for display; "": none */
 };

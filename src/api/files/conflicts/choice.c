@@ -191,6 +191,10 @@ static int record_choice(struct st_tracked *t, uint32_t id, struct st_str given)
     if (code != STRATA_OK)
         return code;
 
+    bool was_in_file = x.chosen != NULL && x.chosen->is_kept;
+    if (was_in_file && x.conflict->kind == ST_CONFLICT_LINES)
+        t->save.chosen_conflict = id;
+
     x.conflict->is_closed = true;
     t->failed |= x.text.failed;
     st_tracked_collect_text(t, st_buf_str(&x.text));

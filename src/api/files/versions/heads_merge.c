@@ -188,6 +188,13 @@ static struct st_str without_save(struct st_saves *h, struct st_str base,
     return with_change(h, base, after, before);
 }
 
+static struct st_str with_save(struct st_saves *h, struct st_str base, const struct st_save *save)
+{
+    struct st_str from = st_saves_starting_text(h, save->age);
+    struct st_str to = st_saves_lines(h, st_saves_ancestry(h, save->age));
+    return st_str_equal(base, from) ? to : with_change(h, base, from, to);
+}
+
 /* A commit counts once, however many replicas import it. So if both sides have its change, the base gets it too. */
 static struct st_str with_common_imports(struct st_saves *h, const struct st_save_set sides[2],
                                          struct st_str base)
@@ -199,13 +206,34 @@ static struct st_str with_common_imports(struct st_saves *h, const struct st_sav
             const struct st_save *save = own[side].list[i];
             const struct st_save *twin = st_import_twin(save, own[1 - side]);
             bool is_applied = twin != NULL && side == 1 && twin->header.imported != 0;
-            if (twin == NULL || is_applied)
-                continue;
-
-            struct st_str from = st_saves_starting_text(h, save->age);
-            struct st_str to = st_saves_lines(h, st_saves_ancestry(h, save->age));
-            base = st_str_equal(base, from) ? to : with_change(h, base, from, to);
+            if (twin != NULL && !is_applied)
+                base = with_save(h, base, save);
         }
+    }
+    return base;
+}
+
+/* NULL: none of the saves chooses a version of that conflict. */
+static const struct st_save *latest_choice(struct st_save_list saves, uint64_t conflict)
+{
+    for (size_t i = saves.count; conflict != 0 && i-- > 0;)
+        if (saves.list[i]->header.chosen_conflict == conflict)
+            return saves.list[i];
+    return NULL;
+}
+
+/* A choice removes the other versions, so two different ones would leave none. If the base gets the earlier
+ * choice, the later one replaces it. */
+static struct st_str with_earlier_choices(struct st_saves *h, const struct st_save_set sides[2],
+                                          struct st_str base)
+{
+    const struct st_save_list own[] = {st_saves_beyond(h, sides[0], sides[1]),
+                                       st_saves_beyond(h, sides[1], sides[0])};
+    for (size_t i = 0; i < own[0].count; i++) {
+        const struct st_save *save = own[0].list[i];
+        const struct st_save *rival = latest_choice(own[1], save->header.chosen_conflict);
+        if (rival != NULL && save == latest_choice(own[0], save->header.chosen_conflict))
+            base = with_save(h, base, st_save_is_later(save, rival) ? rival : save);
     }
     return base;
 }
@@ -270,6 +298,7 @@ static void set_base(struct st_saves *h, const struct st_save_set sides[2], bool
         return;
 
     struct st_str base = with_common_imports(h, sides, side->base);
+    base = with_earlier_choices(h, sides, base);
     side->is_order_merged |= !st_str_equal(base, side->base);
     if (is_prose && side->is_independent)
         base = st_base_without_renewed_lines(h, sides, base);
