@@ -187,6 +187,7 @@ const struct client client_gemini = {
     .hooks = {
         .tools = {[TOOL_READS] = "read_file",
                   [TOOL_EDITS] = "write_file replace",
+                  [TOOL_SHELL] = "run_shell_command",
                   [TOOL_ASKS] = "ask_user"},
         .own_argument = "wait_for_previous", /* it orders the calls */
         .takes_no_text_before_call = true,

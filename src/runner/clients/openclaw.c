@@ -133,6 +133,7 @@ const struct client client_openclaw = {
     .hooks = {
         .tools = {[TOOL_READS] = "read",
                   [TOOL_EDITS] = "edit write apply_patch",
+                  [TOOL_SHELL] = "exec",
                   [TOOL_STRATA] = "strata_"},
         .timeout_s = 15, /* its default for before_tool_call */
         .hides_end_of_call = true,

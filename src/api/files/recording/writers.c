@@ -132,9 +132,18 @@ static const struct st_leases *read_claims(strata *s)
     return st_lib_known_claims(s, &claims) == STRATA_OK ? claims : NULL;
 }
 
-void st_tracked_presume_writer(struct st_tracked *t, uint64_t saved_ms)
+uint64_t st_time_of_save(const strata *s, const struct st_file_stamp *stamp)
 {
-    strata *s = t->s;
+    uint64_t now_ms = s->log.env->wall_ms(s->log.env->ctx);
+    int64_t saved_ns = stamp->ctime_ns > stamp->mtime_ns ? stamp->ctime_ns : stamp->mtime_ns;
+    int64_t age_ns = saved_ns != 0 ? st_clock_ns(ST_CLOCK_WALL) - saved_ns : 0;
+    uint64_t age_ms = age_ns > 0 ? (uint64_t)age_ns / ST_NS_PER_MS : 0;
+    return age_ms < now_ms ? now_ms - age_ms : now_ms;
+}
+
+/* NULL: no agent fits, or several do. The name is lent until the handle reads the claims again. */
+static const char *presumed_writer(strata *s, uint64_t saved_ms)
+{
     bool follows_save = s->log.env->wall_ms(s->log.env->ctx) <= saved_ms + PRESUMED_MS;
     bool is_agent = !s->files->is_bystander && strcmp(s->agent, s->files->agent) != 0;
     const char *writer = is_agent && follows_save ? s->agent : "";
@@ -145,9 +154,33 @@ void st_tracked_presume_writer(struct st_tracked *t, uint64_t saved_ms)
 
         bool has_rival = writer[0] != '\0' && strcmp(writer, claim->lease.holder.p) != 0;
         if (has_rival)
-            return;
+            return NULL;
         writer = claim->lease.holder.p;
     }
-    if (strcmp(writer, s->files->agent) != 0)
+    bool is_named = writer[0] != '\0' && strcmp(writer, s->files->agent) != 0;
+    return is_named ? writer : NULL;
+}
+
+void st_tracked_presume_writer(struct st_tracked *t, uint64_t saved_ms)
+{
+    const char *writer = presumed_writer(t->s, saved_ms);
+    if (writer != NULL)
         snprintf(t->save.presumed_writer, sizeof t->save.presumed_writer, "%s", writer);
+}
+
+/* A deleted file has no time. But the deletion has changed the nearest folder that is left. */
+static uint64_t deletion_time_ms(const struct st_tracked *t)
+{
+    struct st_pathname folder = st_path_in(t->s->files->root, "%s", t->e->path);
+    while (!st_is_directory(folder.text) && st_path_cut_name(folder.text))
+        continue;
+
+    struct st_file_stamp stamp = st_file_stamp_follow(folder.text);
+    return st_time_of_save(t->s, &stamp);
+}
+
+void st_tracked_presume_deleter(const struct st_tracked *t, char out[ST_AGENT_SIZE_MAX + 1])
+{
+    const char *writer = presumed_writer(t->s, deletion_time_ms(t));
+    snprintf(out, ST_AGENT_SIZE_MAX + 1, "%s", writer != NULL ? writer : t->author);
 }

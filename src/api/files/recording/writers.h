@@ -10,7 +10,11 @@ int st_files_name_git_user(strata *s);
 /* If the collected operations have only the worktree's name, and Git has another user there than the
  * records say, collects one more that names this user. */
 void st_tracked_name_git_user(struct st_tracked *t);
+/* A save may be recorded hours later, so its time is that of the file. */
+uint64_t st_time_of_save(const strata *s, const struct st_file_stamp *stamp);
 /* Names the writer in the next save, if this command and the worktree's claims show just one agent. */
 void st_tracked_presume_writer(struct st_tracked *t, uint64_t saved_ms);
+/* Copies the name of who has removed the file, by the same rule; or else t->author. */
+void st_tracked_presume_deleter(const struct st_tracked *t, char out[ST_AGENT_SIZE_MAX + 1]);
 
 #endif

@@ -84,11 +84,10 @@ static size_t count_cut_lines(struct st_str cuts)
     return count;
 }
 
-/* The author of an import is that of its commit. The result may point into `save`. */
+/* The result may point into `save`. */
 static struct st_str author_of(const struct st_record *record, struct st_save_header *save)
 {
-    bool is_import = st_save_header_read(record, save) && save->imported != 0;
-    if (is_import && save->presumed_writer[0] != '\0')
+    if (st_save_header_read(record, save) && save->presumed_writer[0] != '\0')
         return st_str_of(save->presumed_writer);
     return record->agent;
 }

@@ -9,6 +9,7 @@
  *
  * A claim or a command can also show which agent has saved a file. That is no proof, so the header of
  * the save names this *presumed writer* only for display. Merges and guesses use the record's agent.
+ * A deletion has no header, so its record has that name as its agent.
  */
 #include "api/files/versions/authors.h"
 

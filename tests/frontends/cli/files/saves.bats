@@ -331,6 +331,45 @@ publish() {
     has "$(on b pending)" "ann on a"
 }
 
+# deleters MACHINE: of the deleted files, as the timeline names them
+deleters() { on "$1" log --kind file --json | jq -r '[.data.entries[] | select(.change == "deleted") | .author // .agent] | unique | join(" ")'; }
+
+@test "a deletion has the name of the agent whose command finds it" {
+    git -C a config user.name Owner
+    mkdir a/old
+    for day in 1 2 3 4 5 6; do seq -f "- day $day, note %g" 10 >"a/old/$day.md"; done
+    syncs a b
+
+    rm -r a/old
+    on a status --agent ann
+    syncs a b
+    same "$(deleters b)" ann
+    has "$(on b pending)" "old/: ann on a deleted 6 files"
+    has "$(on b log --by ann)" "old/6.md deleted by ann"
+    has "$(on b log --patch --file old/6.md -n 1)" "ann on a"
+    hasnt "$(on b log --by Owner)" deleted
+}
+
+@test "a deletion or an edit by a shell tool is the agent's, and an earlier one is not" {
+    put b/own.md mine
+    put b/plan.md Monday
+    git -C b add plan.md
+    git -C b commit -qm Plan
+    on b status
+
+    rm b/own.md
+    hook pre-tool exec
+    same "$(deleters b)" b
+
+    git -C b rm -q plan.md
+    git -C b commit -qm 'Drop the plan'
+    echo busy >>b/M.md
+    hook post-tool exec
+    agent=$(on b agent list --json | jq -r '.data.agents[].agent | select(. != "b")')
+    has "$(on b log --by "$agent")" "plan.md deleted"
+    has "$(on b blame M.md | tail -1)" "$agent"
+}
+
 @test "short files that a crash has filled with zeros can be restored" {
     share ./ --all
     seq -f '- sail %g' 10 >a/boat.md
