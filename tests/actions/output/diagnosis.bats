@@ -178,6 +178,26 @@ cause_is() { # cause_is TASK CAUSE
     json '.data | .run.cause == "crashed" and [.done.tasks[].seq] == [1, 3]'
 }
 
+@test "the times of a killed run stand still" {
+    add_tasks 1
+    agent 'touch "$TOP/began"; sleep 60'
+    start_night
+    eventually test -e "$TOP/began"
+    kill -9 "$NIGHT" && wait "$NIGHT" || true
+    has_ended() { ! strata output 1 --attempts --json | grep -q '"running"'; }
+    eventually has_ended
+
+    times() {
+        strata report --lanes --json | jq -c '.data | [.since, .until, .run, .attempts, .time, .chart]'
+        strata status --json | jq -c .data.run
+        strata output 1 --attempts
+    }
+    before=$(times)
+    sleep 1.1
+    same "$(times)" "$before"
+    same "$(strata report --json | jq .data.attempts)" 1
+}
+
 @test "the cost of an attempt that was cut off is in doubt, but blocks no task" {
     add_tasks 1
     person 0 budget set llm 5 USD

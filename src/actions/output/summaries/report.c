@@ -26,9 +26,13 @@ struct report_period report_period_of(const struct run_record *run)
 {
     uint64_t now_ms = MAX(out_now_ms(), run->began_ms);
     uint64_t until_ms = run->ended_ms != 0 ? run->ended_ms : now_ms;
-    if (run->has_crashed)
-        until_ms = MIN(until_ms + AFTER_CRASH_MS, now_ms);
     return (struct report_period){run->began_ms, until_ms, run};
+}
+
+uint64_t report_last_event_ms(struct report_period period)
+{
+    bool has_crashed = period.run != NULL && period.run->has_crashed;
+    return has_crashed ? period.until_ms + AFTER_CRASH_MS : period.until_ms;
 }
 
 /* --- the log ---------------------------------------------------------------------------------- */
@@ -63,7 +67,7 @@ static bool is_end(const char *state)
 
 static bool is_within(struct report_period period, uint64_t ms)
 {
-    return ms >= period.since_ms && ms <= period.until_ms;
+    return ms >= period.since_ms && ms <= report_last_event_ms(period);
 }
 
 static void add_cost(json_t *costs, const char *budget, const char *unit, uint64_t amount)
@@ -179,7 +183,7 @@ static int visit_event(void *arg, const strata_event *e)
 {
     struct report_reading *r = arg;
     r->oldest_ms = MIN(r->oldest_ms, e->time_ms);
-    if (r->period.run != NULL && e->time_ms > r->period.until_ms)
+    if (r->period.run != NULL && e->time_ms > report_last_event_ms(r->period))
         note_after_run(r, e);
     if (!is_within(r->period, e->time_ms))
         return 0;

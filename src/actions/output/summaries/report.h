@@ -21,6 +21,8 @@ struct report_period {
 
 /* The report of a run also has the tasks that it left unfinished, and that have ended since. */
 struct report_period report_period_of(const struct run_record *run);
+/* Events count until then. A crashed run ends with its last heartbeat, but its jobs go on for some seconds. */
+uint64_t report_last_event_ms(struct report_period period);
 
 /* Sets *out to a new report, whose lists have at most `limit` entries (0: all). Returns a code of
  * strata.h. */

@@ -243,8 +243,11 @@ static int group_other_failures(struct report_listing *l, const json_t *ended)
 int report_add_tasks(strata *s, struct report_period period, json_t *ended, size_t limit,
                      json_t *report)
 {
-    struct report_listing l = {
-        .s = s, .limit = limit, .until_ms = period.until_ms, .diagnoser.s = s, .report = report};
+    struct report_listing l = {.s = s,
+                               .limit = limit,
+                               .until_ms = report_last_event_ms(period),
+                               .diagnoser.s = s,
+                               .report = report};
     int code = list_ended(&l, ended);
     if (code == STRATA_OK)
         code = group_other_failures(&l, ended);

@@ -155,7 +155,7 @@ static int visit_command(void *arg, const strata_command *k)
     bool begins = strcmp(k->command, "lease-acquire") == 0 &&
                   json_object_get(spans->open[lane], k->key) == NULL;
     if (begins && is_claim && k->time_ms >= spans->period.since_ms &&
-        k->time_ms <= spans->period.until_ms)
+        k->time_ms <= report_last_event_ms(spans->period))
         spans->attempts++;
 
     if (!lapses)
