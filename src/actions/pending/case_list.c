@@ -28,6 +28,8 @@ static int compare_cases(const void *a, const void *b)
     size_t y_weight = y->blocked_count + is_blocking(y);
     if (x_weight != y_weight)
         return x_weight > y_weight ? -1 : 1;
+    if (x->rank != y->rank)
+        return x->rank < y->rank ? -1 : 1;
     if (x->since_ms != y->since_ms)
         return x->since_ms < y->since_ms ? -1 : 1;
     return strcmp(out_json_get(x->json, "id"), out_json_get(y->json, "id"));

@@ -23,6 +23,7 @@ struct found_case {
     json_t *evidence, *answers, *aliases;
     json_t *blocked; /* the tasks by their ids; the first ones have their titles */
     size_t blocked_count;
+    size_t rank; /* orders the conflicts of files, which follow other items; 0: it is none */
     bool comes_last;
     bool is_listed; /* within the limit of the query */
     bool failed;    /* memory ran out; as with st_buf, the caller checks it once */

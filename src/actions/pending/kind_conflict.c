@@ -106,6 +106,8 @@ static int visit_conflict(void *arg, const strata_pending *p)
     struct conflict_search *search = arg;
     struct case_search *all = search->all;
     int code = add_conflict(all, p, search->users);
+    if (code == STRATA_OK && overlap_path(p) != NULL)
+        case_last(all)->rank = all->count;
 
     /* A further version changes the time of the case. */
     for (size_t i = 0; code == STRATA_OK && all->query->with_aliases && i < p->count; i++) {

@@ -2,6 +2,7 @@
 #include "engine/entries/conflicts.h"
 
 #include "engine/merge/json_parts.h"
+#include "engine/merge/json_scan.h"
 
 #include <stdlib.h>
 
@@ -96,6 +97,34 @@ void st_conflict_locate(struct st_conflict *c, struct st_str text)
 {
     for (size_t i = 0; c->kind == ST_CONFLICT_LINES && i < c->version_count; i++)
         c->versions[i].spot = st_spot_find(text, c->versions[i].shown, c->versions[i].before);
+}
+
+/* The first byte that changes with the member's value. */
+static size_t position_of_member(struct st_str text, struct st_str pointer)
+{
+    ST_AUTO(st_buf_release) struct st_buf changed = st_buf_new();
+    if (st_json_lax_valid(text))
+        st_json_set(text, pointer, ST_STR("\"\\u0000\""), &changed);
+
+    size_t size = 0;
+    while (size < text.n && size < changed.n && text.p[size] == changed.p[size])
+        size++;
+    return size;
+}
+
+size_t st_conflict_position(struct st_conflict *c, struct st_str text)
+{
+    if (text.n == 0)
+        return 0;
+    if (c->kind == ST_CONFLICT_JSON)
+        return position_of_member(text, c->pointer);
+
+    st_conflict_locate(c, text);
+    const struct st_version *kept = st_conflict_kept(c);
+    struct st_spot spot = kept != NULL ? kept->spot : (struct st_spot){0};
+    if (spot.end == 0)
+        (void)st_spot_behind(text, c->versions[0].before, &spot);
+    return spot.start;
 }
 
 void st_conflict_find_context(struct st_conflicts *all, struct st_conflict *c, struct st_str text)

@@ -76,6 +76,8 @@ const struct st_version *st_conflict_kept(const struct st_conflict *c);
 const struct st_version *st_conflict_find_answer(const struct st_conflict *c, struct st_str answer);
 /* Sets the spot of each version. */
 void st_conflict_locate(struct st_conflict *c, struct st_str text);
+/* Locates it, and returns a byte that orders it among the text's other conflicts. 0: unknown. */
+size_t st_conflict_position(struct st_conflict *c, struct st_str text);
 /* Sets the context to the heads that the text has above the first version. */
 void st_conflict_find_context(struct st_conflicts *all, struct st_conflict *c, struct st_str text);
 /* Whether the text has the lines of one of the answers. */

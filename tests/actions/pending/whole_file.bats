@@ -261,3 +261,26 @@ give() { # STATUS COMMAND
     done
     hasnt "$(cat ./*.md sub/a.md)" Wednesday
 }
+
+@test "conflicts are listed by file and position, also after an answer" {
+    # The later a place is in the file, the earlier it is changed.
+    json_with() { printf '{"z": %s, "m": {"y": %s, "b": %s}, "a": %s}\n' "$@"; }
+    notes 1 1 1 1 1 | tee a.md >z.md
+    json_with 1 1 1 1 >m.json
+    strata track ./
+    replica pi
+    for side in work:2 pi:3; do
+        n=${side#*:}
+        notes "${n}a" "${n}b" "${n}c" "${n}d" "${n}e" | save "${side%:*}" z.md
+        json_with "${n}1" "${n}2" "${n}3" "${n}4" | save "${side%:*}" m.json
+        notes "${n}f" 1 "${n}g" 1 "${n}h" | save "${side%:*}" a.md
+    done
+    strata merge-state ../pi
+
+    order() { strata pending --json | jq -r '[.data.cases[].evidence.items[0].value[-1:]] | join("")'; }
+    same "$(order)" fgh1234abcde
+    same "$(strata track --shared --json | jq -c '[.data.files[].conflicts[]]')" "$(strata pending --json | jq -c '[.data.cases[].id]')"
+
+    strata resolve "$(strata pending --json | jq -r '.data.cases[8].id')" --take 1
+    same "$(order)" fgh1234acde
+}

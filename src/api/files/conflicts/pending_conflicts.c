@@ -132,7 +132,7 @@ static uint64_t add_noted_files(struct tracked_conflict_search *search)
 
 /* A conflict of the CRDT is listed under its own row. */
 static void add_key(struct tracked_conflict_search *search, struct st_str entity,
-                    const struct st_conflict *c)
+                    const struct st_conflict *c, size_t position)
 {
     ST_AUTO(st_buf_release) struct st_buf attribute = st_buf_new(), key = st_buf_new();
     struct st_conflict_keys *out = search->out;
@@ -146,7 +146,23 @@ static void add_key(struct tracked_conflict_search *search, struct st_str entity
     const struct st_str *crdt_keys = (void *)search->crdt_keys.p;
     size_t row =
         st_map_get(&search->crdt_rows, st_conflict_id(entity, st_buf_str(&attribute)), entity);
-    out->list[out->count++] = row != 0 ? crdt_keys[row - 1] : keep(search, st_buf_str(&key));
+    struct st_str text = row != 0 ? crdt_keys[row - 1] : keep(search, st_buf_str(&key));
+    out->list[out->count++] = (struct st_conflict_key){text, position};
+}
+
+static enum st_code add_keys(struct tracked_conflict_search *search, struct st_tracked *t)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    bool needs_text = search->out->follow_text && t->conflicts.count > 1;
+    enum st_code code = needs_text ? st_file_history_read(t, UINT64_MAX) : ST_OK;
+    if (code == ST_OK && needs_text)
+        st_document_text(&t->text, &text);
+
+    for (size_t i = 0; code == ST_OK && i < t->conflicts.count; i++) {
+        struct st_conflict *c = t->conflicts.list[i];
+        add_key(search, st_str_of(t->entity), c, st_conflict_position(c, st_buf_str(&text)));
+    }
+    return text.failed ? ST_NO_MEMORY : code;
 }
 
 static enum st_code search_files(struct tracked_conflict_search *search, struct st_buf *notes)
@@ -166,8 +182,8 @@ static enum st_code search_files(struct tracked_conflict_search *search, struct 
         struct st_str entity = search->files.list[i].text;
         ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_reading(s, entity);
         code = read_conflicts(&t, notes);
-        for (size_t k = 0; k < t.conflicts.count; k++)
-            add_key(search, entity, t.conflicts.list[k]);
+        if (code == ST_OK)
+            code = add_keys(search, &t);
         if (t.conflicts.count > 0)
             st_row_add_name(&note, entity);
     }
@@ -188,7 +204,11 @@ static enum st_code note_any_row(void *is_found, struct st_str key, struct st_st
 
 static int compare_keys(const void *a, const void *b)
 {
-    return st_str_compare(*(const struct st_str *)a, *(const struct st_str *)b);
+    const struct st_conflict_key *x = a, *y = b;
+    bool is_same_file = strcmp(x->text.p, y->text.p) == 0; /* a NUL follows the entity */
+    if (is_same_file && x->position != y->position)
+        return x->position < y->position ? -1 : 1;
+    return st_str_compare(x->text, y->text);
 }
 
 /* Sets *other_count to the number of the pending rows that are about something else. */

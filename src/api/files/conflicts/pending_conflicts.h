@@ -10,9 +10,15 @@
 /* Whether the functions below are in charge of a pending row. */
 bool st_is_file_conflict(struct st_str entity, struct st_str attribute);
 
+struct st_conflict_key {
+    struct st_str text; /* as that of a pending row */
+    size_t position;    /* see st_conflict_position(); 0 unless the keys follow the text */
+};
+
 /* All zero: empty. */
 struct st_conflict_keys {
-    struct st_str *list; /* as those of pending rows, sorted */
+    bool follow_text;             /* set by the caller; it costs a reading of the files */
+    struct st_conflict_key *list; /* sorted by file, position and text */
     size_t count, cap;
     size_t row_count; /* of the rows that they stand for */
     struct st_arena arena;
