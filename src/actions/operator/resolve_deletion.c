@@ -4,17 +4,18 @@
 #include "actions/operator/case_option.h"
 #include "actions/pending/cases.h"
 #include "api/internal/front_files.h"
+#include "base/util/text_scan.h"
 
 const struct param param_restore_deletion = {
     .name = "restore",
     .option = "--restore",
-    .help = "undo a large removal from tracked files",
+    .help = "undo a large removal from tracked files, or keep a deleted file that was edited",
     .type = PARAM_FLAG,
 };
 const struct param param_accept_deletion = {
     .name = "accept",
     .option = "--accept",
-    .help = "accept such a removal",
+    .help = "accept such a removal or deletion",
     .type = PARAM_FLAG,
 };
 
@@ -35,10 +36,38 @@ bool resolve_is_about_deletion(const struct action_call *call)
     return key_of(call) != NULL || count_answers(call) > 0;
 }
 
+static int refuse_settled(struct action_call *call, const char *id)
+{
+    action_refuse(call, STRATA_NOT_FOUND, CASE_GONE_HINT, "%s",
+                  case_gone_message(call->s, id).text);
+    return action_recommend(call, "pending");
+}
+
+static bool names_file_item(const struct action_call *call)
+{
+    return st_text_starts(st_str_of(action_text(call, &param_case)), "file:");
+}
+
+/* The id has the time of the deletion, so an answer to an earlier one finds no item. */
+static int resolve_return(struct action_call *call, const char *id, bool keeps)
+{
+    json_auto_t *found = NULL;
+    int code = cases_list(call->s, &(struct case_query){.id = id, .brief = true}, &found);
+    const char *path = out_json_get(json_array_get(json_object_get(found, "cases"), 0), "subject");
+    if (code == STRATA_OK && path[0] == '\0')
+        return refuse_settled(call, id);
+
+    if (code == STRATA_OK)
+        code = st_return_answer(call->s, path, keeps);
+    if (code != STRATA_OK)
+        return code;
+    return action_pack(call, "{s:s,s:b,s:i}", "settled", id, "restored", keeps, "count", 1);
+}
+
 int resolve_deletion(struct action_call *call, bool has_other_options)
 {
     const char *key = key_of(call);
-    if (key == NULL)
+    if (key == NULL && !names_file_item(call))
         return action_usage(call, "--restore and --accept need the ID of a deletion from "
                                   "`strata pending`");
     if (count_answers(call) != 1 || has_other_options)
@@ -46,16 +75,16 @@ int resolve_deletion(struct action_call *call, bool has_other_options)
 
     const char *id = action_text(call, &param_case);
     bool restores = action_given(call, &param_restore_deletion);
+    if (key == NULL)
+        return resolve_return(call, id, restores);
+
     size_t count;
     int code = st_removal_answer(call->s, key, restores, &count);
     if (code != STRATA_OK)
         return code;
 
-    if (count == 0) {
-        action_refuse(call, STRATA_NOT_FOUND, CASE_GONE_HINT, "%s",
-                      case_gone_message(call->s, id).text);
-        return action_recommend(call, "pending");
-    }
+    if (count == 0)
+        return refuse_settled(call, id);
     return action_pack(call, "{s:s,s:b,s:I}", "settled", id, "restored", restores, "count",
                        (json_int_t)count);
 }
@@ -77,7 +106,12 @@ void resolve_say_deletion(struct action_call *call)
     const char *id = out_json_get(call->result, "settled");
     json_int_t count = json_integer_value(json_object_get(call->result, "count"));
     struct say_words files = say_count((uint64_t)count, "file", "files");
-    if (action_given(call, &param_restore_deletion))
+    bool restores = action_given(call, &param_restore_deletion);
+    if (names_file_item(call))
+        action_say_done(call, id, "%s",
+                        restores ? "kept the file"
+                                 : "deleted the file; its text stays in the history");
+    else if (restores)
         action_say_done(call, id, "restored %s", files.text);
     else
         action_say_done(call, id, "accepted the removal from %s; the text stays in the history",

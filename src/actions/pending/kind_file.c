@@ -39,10 +39,11 @@ static const struct file_wording {
     [ST_PROBLEM_RETURNED] =
         {"returned",
          "deleted on one replica and edited on another, so it is back",
-         "The file stays, with the edit. If it was renamed, move the new lines over. To remove it "
-         "everywhere, delete it again.",
+         "The file stays, with the edit. If it was renamed, move the new lines over before you "
+         "delete it.",
          false,
-         {{"keep", "Keep it", "track", NULL}}},
+         {{"keep", "Keep the file", "resolve", "--restore"},
+          {"delete", "Delete it everywhere", "resolve", "--accept"}}},
     [ST_PROBLEM_VANISHED] = {"vanished",
                              "missing here; delete on all replicas?",
                              "The other replicas keep these files. " ONE_BY_ONE,
@@ -436,6 +437,9 @@ int file_case_describe(strata *s, struct found_case *c)
             continue;
 
         struct case_call call = {{a->command}, {a->option}, path, .unguarded = true};
+        bool is_by_id = strcmp(a->command, "resolve") == 0;
+        if (is_by_id)
+            call.subject = out_json_get(c->json, "id");
 
         /* Other files of the directory may have other items. */
         if (wording->by_directory && !may_have_link_in_way && out_ends_with(path, "/")) {
@@ -447,7 +451,7 @@ int file_case_describe(strata *s, struct found_case *c)
         bool combines = i == 0 && wording == &wordings[ST_PROBLEM_REWRITTEN] &&
                         st_name_is_one_of(st_str_of(c->subject), ST_LINKED_INDEX_PATTERN);
         const char *label = combines ? "Keep the lines of both" : a->label;
-        case_offer(c, (struct case_answer[]){{a->name, label, call, .terminal = true}, {0}});
+        case_offer(c, (struct case_answer[]){{a->name, label, call, .terminal = !is_by_id}, {0}});
     }
     if (json_object_get(c->evidence, "all") != NULL)
         offer_all_holds(c, json_object_get(c->evidence, "all"));

@@ -567,6 +567,6 @@ provoke_file_missing() {
     each_answer file_secret untrack allow
     each_answer file_vanished restore delete
     each_answer file_held restore take
-    each_answer file_returned keep
+    each_answer file_returned keep delete
     each_answer file_missing restore untrack
 }

@@ -13,6 +13,7 @@ library_sources += files(
   'preview.c',
   'problems.c',
   'removal_answer.c',
+  'return_answer.c',
   'reverting.c',
   'stranded_work.c',
   'tracking.c',

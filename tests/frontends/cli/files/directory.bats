@@ -46,6 +46,56 @@ twelve_notes() {
     same "$(problems a)$(problems b)$(listed a)" ""
 }
 
+deleted_and_edited() {
+    put a/day.md one
+    share ./
+    rm a/day.md
+    echo two >>b/day.md
+    syncs a b a
+}
+
+@test "the dashboard may keep or delete a file that has come back, but not by an old item" {
+    deleted_and_edited
+    same "$(on a pending --json | jq -c '[.data.cases[0].answers[] | .terminal]')" '[false,false]'
+    old_id=$(on a pending --json | jq -r '.data.cases[0].id')
+    answer a keep
+    syncs a b
+
+    rm a/day.md
+    echo three >>b/day.md
+    syncs a b a
+    run -1 on a resolve "$old_id" --accept
+    text_is a/day.md 'one|two|three'
+
+    answer a delete
+    [ ! -e a/day.md ]
+    syncs a b
+    [ ! -e b/day.md ]
+    same "$(problems a)$(problems b)" ""
+}
+
+@test "if one replica keeps such a file and the other deletes it, the deletion holds on both" {
+    deleted_and_edited
+    answer b delete
+    answer a keep
+    syncs a b a
+    [ ! -e a/day.md ]
+    [ ! -e b/day.md ]
+    same "$(problems a)$(problems b)" ""
+}
+
+@test "of two opposite answers about a script, the one that changes it holds" {
+    put a/run.sh port=80
+    share ./ --all
+    put a/run.sh port=8080
+    put b/run.sh port=9090
+    syncs a b a
+    on a resolve --file run.sh --from a
+    on b resolve --file run.sh --from b
+    syncs a b a
+    same "$(cat a/run.sh b/run.sh | uniq) $(on a pending --json | jq .data.total)" "port=8080 0"
+}
+
 @test "an edit that the deletion had not seen brings the file back, until it is answered" {
     put a/day.md one
     share ./
