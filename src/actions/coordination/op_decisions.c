@@ -3,6 +3,7 @@
 
 #include "actions/output/evidence.h"
 #include "actions/pending/cases.h"
+#include "base/util/alloc.h"
 
 /* In the order of the outcomes of strata_op_settle(). */
 static const struct param param_outcome = {
@@ -33,18 +34,50 @@ static const struct param param_shown_case = {
 
 /* --- settle, approve, reject, again ----------------------------------------------------------- */
 
+/* The end of a sentence. "": the command is not recorded. */
+static const char *last_call_of(struct action_call *call, const char *key)
+{
+    const strata_op_description *asked;
+    if (strata_op_describe(call->s, key, &asked) != STRATA_OK || asked->command[0] == '\0')
+        return "";
+    return action_format(call, "; %s last called it with `%s`", out_holder(asked->agent),
+                         out_excerpt(asked->command).text);
+}
+
+/* Strata starts no operation by itself. So this says who has to do what. NULL: it has happened, or never will. */
+static json_t *next_step(const strata_operation *operation, const char *last_call)
+{
+    if (operation->state == STRATA_OP_PROPOSED)
+        return out_json_line("it has not run yet: the next caller of the key runs it%s", last_call);
+    if (operation->state != STRATA_OP_FAILED)
+        return NULL;
+
+    ST_AUTO(st_buf_release) struct st_buf key = {.alloc = st_alloc_libc()};
+    out_add_shell_word(&key, operation->key);
+    out_need_memory(!key.failed);
+    return out_json_line(
+        "no caller runs it again until you run `strata op again %s --reason TEXT`%s", key.p,
+        last_call);
+}
+
 /* `code` is that of the decision. */
 static int answer_decided(struct action_call *call, int code)
 {
     if (code != STRATA_OK)
         return code;
 
+    const char *key = action_text(call, &param_op_key);
+    const char *last_call = last_call_of(call, key);
     strata_operation *operation = action_memory(call, sizeof *operation);
-    if (strata_op_get(call->s, action_text(call, &param_op_key), operation) != STRATA_OK)
+    if (strata_op_get(call->s, key, operation) != STRATA_OK)
         return action_fail_after_write(call);
 
     call->shown = operation;
-    return action_result(call, out_json_operation(operation));
+    json_t *next = next_step(operation, last_call);
+    json_t *result = out_json_operation(operation);
+    if (next != NULL)
+        result = out_json_set(result, "next", next);
+    return action_result(call, result);
 }
 
 static void decided_text(struct action_call *call, FILE *f)
@@ -52,8 +85,8 @@ static void decided_text(struct action_call *call, FILE *f)
     const strata_operation *operation = call->shown;
     if (!call->caller.quiet)
         ledger_put_operation(f, operation);
-    if (operation->state == STRATA_OP_PROPOSED)
-        action_note(call, "it has not run yet: the next caller of the key runs it");
+    if (json_object_get(call->result, "next") != NULL)
+        action_note(call, "%s", out_json_get(call->result, "next"));
 }
 
 static int op_settle(struct action_call *call)

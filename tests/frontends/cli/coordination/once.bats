@@ -575,6 +575,16 @@ END
     ran 1
 }
 
+@test "the answer of a settlement says how the operation runs again" {
+    for key in a 'b c' d; do try 117 once --key "$key" -- sh -c 'kill -9 $$'; done
+    person 0 op settle a --outcome retry --evidence "the outbox is empty" --json
+    json '.data.next | contains("the next caller of the key runs it") and contains("sh -c")'
+    person 0 op settle 'b c' --outcome failed --evidence "the outbox is empty"
+    has "$output" "strata op again 'b c' --reason TEXT"
+    person 0 op settle d --outcome committed --evidence "it is in the outbox" --json
+    json '.data | has("next") | not'
+}
+
 @test "a result that only looks like a kept one is given back as it is" {
     make_doubt k
     person 0 op settle k --outcome committed --evidence "seen" --result \
