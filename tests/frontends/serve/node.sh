@@ -1,5 +1,5 @@
 #!/bin/sh
-# node.sh lint | format | NAME [ARGUMENT...] - checks or lays out the JavaScript of the dashboard, the plugins and the
+# node.sh install | lint | format | NAME [ARGUMENT...] - checks or lays out the JavaScript of the dashboard, the plugins and the
 # TypeScript module, or runs NAME.js of this folder with the program $STRATA. First installs the
 # pinned tools, unless they are there.
 set -eu
@@ -27,6 +27,7 @@ layout() {
 name=$1
 shift
 case $name in
+install) ;;
 format) layout --write ;;
 lint)
     layout --check
