@@ -6,16 +6,20 @@ After a wrong answer, the test goes on, so one run shows all of them. It stops i
 """
 import argparse
 import itertools
+import json
 import re
 import sys
 import time
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
 from guest import OLD_VERSION, Failure, Guest, User, comes_true, two_users, wait_until
 
 PROGRAM = "/usr/bin/strata"
 PROMISE = "It now syncs in the background"
+DASHBOARD = "http://127.0.0.1:7420"
+READ_KEY_SIZE = 32
 UNITS = ".config/systemd/user"
 LOGOUT_DELAY_S = 10  # logind's UserStopDelaySec
 OLD_PROGRAM_WARNING = r"service.*(old|another|replaced|earlier)"
@@ -124,6 +128,30 @@ class Story:
             self.await_text(user, "notes/MEMORY.md", "- The dentist is on Tuesday at 9.\n- The plants need water.")
         self.expect_no_match(self.ann.run("strata -C notes status"), f"{LOGOUT_WARNING}|{OLD_PROGRAM_WARNING}")
         self.ann.run("strata -C notes doctor")
+
+    def read_machines(self) -> None:
+        """As the dashboard's view Machines does. A unit of its own keeps the server alive between the logins."""
+        self.ann.run("systemd-run --user --unit dashboard strata -C $HOME/notes serve")
+        wait_until("the dashboard answers", lambda: self.guest.attempt(f"curl -sf {DASHBOARD}/metrics").code == 0)
+        key = self.ann.run("strata -C notes serve -q").split("key=")[1][:READ_KEY_SIZE]
+
+        def machines() -> Any:
+            answer = self.guest.run(f"curl -sf -H 'Authorization: Bearer {key}' {DASHBOARD}/api/status")
+            return json.loads(answer)["data"]["replica_states"]
+
+        def own_service_is(running: bool) -> bool:
+            own = machines()[0]
+            return bool(own["service"] == running and own.get("service_stopped", False) != running)
+
+        self.expect(own_service_is(True), "Machines shows the running service", machines())
+        self.expect(comes_true(lambda: "heartbeat_at" in machines()[1]), "Machines has bob's heartbeat", machines())
+
+        service = Service(self.ann, "notes")
+        service.systemctl("stop")
+        self.expect(own_service_is(False), "Machines shows that the service has stopped", machines())
+        service.systemctl("start")
+        self.expect(comes_true(lambda: own_service_is(True)), "Machines shows the service again", machines())
+        self.ann.run("systemctl --user stop dashboard")
 
     def log_out(self) -> None:
         services = [Service(user, "notes") for user in self.users]
@@ -324,6 +352,7 @@ STEPS = [
     Story.install,
     Story.share_a_folder,
     Story.merge_edits_of_one_note,
+    Story.read_machines,
     Story.log_out,
     Story.lose_the_host_for_a_while,
     Story.change_the_host_key,

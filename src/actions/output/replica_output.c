@@ -213,6 +213,8 @@ json_t *out_replica_json(const struct st_replica_state *r)
         o = out_json_set(o, "remote", text_json(r->remote));
     if (r->heartbeat_ms != 0)
         o = out_json_set(o, "heartbeat_at", out_json_time(r->heartbeat_ms));
+    if (r->is_stopped)
+        o = out_json_set(o, "service_stopped", json_true());
     return r->has_left ? out_json_set(o, "left", json_true()) : o;
 }
 

@@ -61,7 +61,8 @@ struct st_replica_state {
     struct st_change_summary changes; /* that another one lacks, or that this one has not sent */
     const char *remote;  /* only this one: the remote that lacks most; "": it has none */
     bool is_unsure;      /* what that remote has is not noted, so all changes count */
-    bool has_service;    /* of `strata sync --unit` */
+    bool has_service;    /* of `strata sync --unit`; of this one, only while it runs */
+    bool is_stopped;     /* only this one: it has such a service, which does not run */
     bool may_be_off;     /* an operator has said so */
     bool has_left;       /* after `uninit`, it pushes nothing by itself */
     const char **agents; /* those with a heartbeat there on its last day */
@@ -81,6 +82,9 @@ int st_replica_states(strata *s, const struct st_replica_state **out, size_t *co
  * change for ST_REPLICA_PATIENCE_MS. It is cheap while there are none. The visitor may not call the handle. */
 int st_replicas_overdue_each(strata *s, int (*visit)(void *arg, const struct st_replica_state *r),
                              void *arg);
+
+/* In the state directory. A running sync service locks it. */
+#define ST_SYNC_SERVICE_NOTE "sync-watch"
 
 /* The attributes of ST_REPLICAS_ENTITY are a replica's id, and one of these. */
 #define ST_REPLICA_SERVICE       ".service"

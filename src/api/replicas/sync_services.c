@@ -37,7 +37,11 @@ bool st_replica_fact_is_set(strata *s, const char *id, const char *suffix)
 
 void st_replica_read_service(strata *s, struct st_replica_state *r)
 {
-    r->has_service = st_replica_fact_is_set(s, r->id, ST_REPLICA_SERVICE);
+    /* A killed service takes no fact back. But its lock ends with it. */
+    bool is_announced = st_replica_fact_is_set(s, r->id, ST_REPLICA_SERVICE);
+    r->is_stopped = is_announced && r->is_self &&
+                    !st_file_is_locked(st_path_in(s->log.dir, ST_SYNC_SERVICE_NOTE).text);
+    r->has_service = is_announced && !r->is_stopped;
     r->may_be_off = st_replica_fact_is_set(s, r->id, ST_REPLICA_MAY_BE_OFF);
 }
 

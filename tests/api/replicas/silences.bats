@@ -249,3 +249,13 @@ outage() { # outage HOURS
     try 0 -C a health --json
     json '.data | any(.warnings[]; .kind == "silent_replica") and .replica_states[1].heartbeat_at'
 }
+
+@test "a replica does not claim a service that was killed" {
+    own_state() { strata -C b status --json | jq -c '.data.replica_states[0] | [.service, .service_stopped]'; }
+    is_running() { [ "$(own_state)" = '[true,null]' ]; }
+    "$STRATA" -C b sync --watch auto 3>&- &
+    eventually is_running
+    kill -9 $!
+    wait $! || true
+    same "$(own_state)" '[false,true]'
+}

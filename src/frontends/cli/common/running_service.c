@@ -2,6 +2,7 @@
 #include "frontends/cli/common/running_service.h"
 
 #include "api/internal/remote_ledger.h"
+#include "api/internal/replica_states.h"
 #include "base/os/file_replace.h"
 #include "base/os/process.h"
 #include "base/util/text_scan.h"
@@ -9,7 +10,7 @@
 
 #include <inttypes.h>
 
-#define NOTE_FILE "sync-watch"
+#define NOTE_FILE ST_SYNC_SERVICE_NOTE
 /* The note has one error message, and three short lines. */
 #define NOTE_SIZE_MAX 4096
 

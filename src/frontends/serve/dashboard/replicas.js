@@ -2,7 +2,7 @@
 
 import { h } from './dom.js';
 import { icon } from './icons.js';
-import { capital, count, details, href, text, who, withCode } from './parts.js';
+import { capital, count, details, href, text, time, who, withCode } from './parts.js';
 
 const NAMES_SHOWN = 8;
 
@@ -57,10 +57,15 @@ function stateLine(one) {
 /** @param {ReplicaState} one */
 export const replicaRow = one => h('li', { key: one.id }, replicaName(one.name, one.self), stateLine(one));
 
-/** @param {ReplicaState} one */
-function syncing({ service, may_be_off, left }) {
+/** Of another machine, only its last heartbeat shows that the service ran. @param {ReplicaState} one */
+function syncing({ self, service, service_stopped, heartbeat_at, may_be_off, left }) {
   if (left) return withCode('Only on request, after `strata uninit`');
-  return service && `In the background${may_be_off ? '; the machine may be off' : ''}`;
+  if (service_stopped) return withCode('The service is not running; `strata status` shows how to start it');
+  if (!service) return false;
+  if (self) return 'In the background';
+
+  const known = heartbeat_at ? ['A service, last heard from at ', time(heartbeat_at)] : 'A service is set up';
+  return [known, may_be_off && '; the machine may be off'];
 }
 
 /** @param {ReplicaState} one */

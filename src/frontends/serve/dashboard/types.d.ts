@@ -302,6 +302,8 @@ interface ReplicaState extends Replica {
   version: string;
   agents: string[];
   service: boolean;
+  service_stopped?: boolean;
+  heartbeat_at?: string;
   may_be_off: boolean;
   why?: string;
   remote?: string;
