@@ -31,7 +31,7 @@ teardown() {
     strata doctor
     on a
     try 0 sync --json
-    json '.data.replica_states[0] | .self and .state == "up_to_date" and .remote == "origin" and .service and .unsent.count == 0'
+    json '.data.replica_states[0] | .self and .state == "up_to_date" and .remote == "origin" and .service_stopped and (.service | not) and .unsent.count == 0'
     json '.data.replica_states[1] | .name == "b" and .state == "up_to_date" and has("version") and .lacks.count == 0
         and .id and .text and .as_of and .agents == [] and .may_be_off == false'
 
