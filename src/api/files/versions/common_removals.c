@@ -141,6 +141,21 @@ static bool has_cut(struct st_save_list saves)
     return false;
 }
 
+const struct st_save *st_latest_choice(struct st_save_list saves, uint64_t conflict)
+{
+    for (size_t i = saves.count; conflict != 0 && i-- > 0;)
+        if (saves.list[i]->header.chosen_conflict == conflict)
+            return saves.list[i];
+    return NULL;
+}
+
+/* If a later choice holds, the merge has brought back what this one removed. No author has added that again. */
+static bool is_overruled(struct st_save_list saves, const struct st_save *save)
+{
+    const struct st_save *latest = st_latest_choice(saves, save->header.chosen_conflict);
+    return latest != NULL && latest != save;
+}
+
 struct st_str st_base_without_renewed_lines(struct st_saves *h, const struct st_save_set sides[2],
                                             struct st_str base)
 {
@@ -159,7 +174,8 @@ struct st_str st_base_without_renewed_lines(struct st_saves *h, const struct st_
     st_saves_show(h, st_saves_common(h, sides[0], sides[1]));
     for (size_t side = 0; side < 2; side++)
         for (size_t i = 0; i < own[side].count; i++)
-            note_gone(&h->lines, own[side].list[i], side, &lines);
+            if (!is_overruled(own[side], own[side].list[i]))
+                note_gone(&h->lines, own[side].list[i], side, &lines);
 
     struct st_buf kept = st_buf_new();
     while (base.n > 0) {

@@ -213,15 +213,6 @@ static struct st_str with_common_imports(struct st_saves *h, const struct st_sav
     return base;
 }
 
-/* NULL: none of the saves chooses a version of that conflict. */
-static const struct st_save *latest_choice(struct st_save_list saves, uint64_t conflict)
-{
-    for (size_t i = saves.count; conflict != 0 && i-- > 0;)
-        if (saves.list[i]->header.chosen_conflict == conflict)
-            return saves.list[i];
-    return NULL;
-}
-
 /* A choice removes the other versions, so two different ones would leave none. If the base gets the earlier
  * choice, the later one replaces it. */
 static struct st_str with_earlier_choices(struct st_saves *h, const struct st_save_set sides[2],
@@ -231,8 +222,8 @@ static struct st_str with_earlier_choices(struct st_saves *h, const struct st_sa
                                        st_saves_beyond(h, sides[1], sides[0])};
     for (size_t i = 0; i < own[0].count; i++) {
         const struct st_save *save = own[0].list[i];
-        const struct st_save *rival = latest_choice(own[1], save->header.chosen_conflict);
-        if (rival != NULL && save == latest_choice(own[0], save->header.chosen_conflict))
+        const struct st_save *rival = st_latest_choice(own[1], save->header.chosen_conflict);
+        if (rival != NULL && save == st_latest_choice(own[0], save->header.chosen_conflict))
             base = with_save(h, base, st_save_is_later(save, rival) ? rival : save);
     }
     return base;

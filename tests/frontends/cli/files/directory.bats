@@ -84,6 +84,20 @@ deleted_and_edited() {
     same "$(problems a)$(problems b)" ""
 }
 
+@test "of three choices the last holds, although the first two were merged before" {
+    put a/day.md '- on Monday' '- tea'
+    share ./
+    join_hub c
+    on c track ./
+    for replica in a b c; do put $replica/day.md "- on day $replica" '- tea'; done
+    syncs a b c a b
+    for replica in a b c; do on $replica resolve --file day.md --from $replica; done
+    syncs a b
+    echo '- milk' >>b/day.md
+    syncs b c a b
+    for replica in a b c; do text_is $replica/day.md '- on day c|- tea|- milk'; done
+}
+
 @test "of two opposite answers about a script, the one that changes it holds" {
     put a/run.sh port=80
     share ./ --all
