@@ -12,6 +12,7 @@
 #include "api/internal/attention.h"
 #include "api/tasks/task_many_claims.h"
 #include "api/tasks/task_pauses.h"
+#include "base/util/text_scan.h"
 #include "engine/core/agent_address.h"
 #include "engine/core/state_rows.h"
 
@@ -508,10 +509,9 @@ int st_ready_tasks_list(strata *s, struct st_buf *all, struct st_buf *assigned)
     code = st_task_code(s, list_ready(&l, 0));
     st_lib_end(s);
     for (size_t i = 0; i < l.count; i++) {
-        struct st_str with_nul = {l.found[i].entity, strlen(l.found[i].entity) + 1};
-        st_buf_add_str(all, with_nul);
+        st_buf_add_item(all, st_str_of(l.found[i].entity));
         if (l.found[i].has_agent)
-            st_buf_add_str(assigned, with_nul);
+            st_buf_add_item(assigned, st_str_of(l.found[i].entity));
     }
     return all->failed || assigned->failed ? st_lib_no_memory(s) : code;
 }

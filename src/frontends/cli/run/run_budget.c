@@ -118,29 +118,49 @@ static int ask_for_choice(struct cli *c, struct work_settings *settings, const c
     return 0;
 }
 
+/* For a command without --budget NAME. */
+struct budget_choice {
+    struct budget_search found;
+    bool is_final;    /* nothing is left to ask, or to warn of */
+    const char *name; /* NULL: no budget applies */
+};
+
+static int choose(struct cli *c, const struct client *client, bool is_declined,
+                  struct budget_choice *out)
+{
+    /* Without the ledger, no task can be claimed either, and the command says so. */
+    *out = (struct budget_choice){.is_final = true};
+    int code = find_budgets(c, client, &out->found);
+    if (code != STRATA_OK)
+        return code == STRATA_UNAVAILABLE ? 0 : cli_fail(c, code);
+
+    /* Whoever has a budget named "none" means it, and must not lose its limit. */
+    out->is_final = is_declined;
+    if (is_declined && out->found.has_one_named_none)
+        out->name = "none";
+    else if (!is_declined && out->found.has_own)
+        out->name = out->found.own;
+    return 0;
+}
+
 int run_budget_choose(struct cli *c, struct work_settings *settings)
 {
     if (!settings->is_run || settings->budget.name != NULL)
         return 0;
 
-    /* Without the ledger, no task can be claimed either, and the run says so. */
-    struct budget_search found;
-    int code = find_budgets(c, settings->client, &found);
-    if (code != STRATA_OK)
-        return code == STRATA_UNAVAILABLE ? 0 : cli_fail(c, code);
+    struct budget_choice choice;
+    int status = choose(c, settings->client, settings->budget.is_declined, &choice);
+    if (choice.name != NULL)
+        work_set_budget(c, settings, choice.name);
+    if (choice.is_final)
+        return status;
 
-    /* Whoever has such a budget means it, and must not lose its limit. */
-    if (settings->budget.is_declined && found.has_one_named_none)
-        work_set_budget(c, settings, "none");
-    if (settings->budget.is_declined)
-        return 0;
+    const struct budget_search found = choice.found;
     if (found.choices != NULL)
         return ask_for_choice(c, settings, found.choices);
-
-    if (found.has_own) {
-        work_set_budget(c, settings, found.own);
+    if (found.has_own)
         cli_note(c, "this run stops at the limit of the budget %s; see: strata budget", found.own);
-    }
+
     bool needs_budget = settings->budget.up_to != 0 || settings->budget.rate != 0;
     if (needs_budget && !found.has_own)
         return cli_usage(c, "--up-to and --rate are for --budget");
@@ -167,22 +187,17 @@ int run_budget_choose_for_plan(struct cli *c, struct budget_settings *budget)
     if (budget->name != NULL)
         return 0;
 
-    struct budget_search found;
-    int code = find_budgets(c, budget->client, &found);
-    if (code != STRATA_OK)
-        return code == STRATA_UNAVAILABLE ? 0 : cli_fail(c, code);
+    struct budget_choice choice;
+    int status = choose(c, budget->client, budget->is_declined, &choice);
+    budget->name = choice.name;
+    if (choice.is_final)
+        return status;
 
-    if (budget->is_declined && found.has_one_named_none)
-        budget->name = "none";
-    if (budget->is_declined)
-        return 0;
+    const struct budget_search found = choice.found;
     if (found.choices != NULL)
         return cli_error(c, STRATA_USAGE, remedy_with(c, found.choices),
                          "the workspace has a budget in USD, but planning would not use it");
-
-    if (found.has_own)
-        budget->name = found.own;
-    else if (found.other != NULL)
+    if (!found.has_own && found.other != NULL)
         cli_warn(c,
                  "planning ignores the budget %s, and has no spending limit; to use it, pass: "
                  "--budget %s",
