@@ -30,7 +30,7 @@ tasks() {
 @test "the record that added a task is its base" {
     sed -i 's/Deep/Shallow/; s/ Sow/ Sow beans/' list.md
     try 0 import list.md --json --same-plan
-    json '.data.changes[:2] == [{task: 1, title: "Dig", stage: "ready", changed: ["data"], overwritten: ["data"]},
+    json '.data.changes[:2] == [{task: 1, title: "Dig", stage: "held", changed: ["data", "state"], overwritten: ["data"]},
         {task: 2, title: "Sow beans", stage: "held", changed: ["title"]}]'
 }
 

@@ -48,6 +48,7 @@ void import_changes_add(struct import_changes *changes, const struct st_import_r
                             &t->parent,
                             &t->not_before,
                             &t->inherits_from,
+                            &t->hold_reason,
                             &t->may_repeat,
                             &t->removed_dependency,
                             &t->dropped_dependency,
@@ -87,7 +88,7 @@ static bool loses_edit(const struct st_import_report *t)
 static bool undoes_something(const struct st_import_report *t)
 {
     return t->overwritten != 0 || t->dropped_dependency != NULL || t->lost_dependency != NULL ||
-           loses_hold(t) || loses_edit(t) || t->may_repeat != NULL;
+           loses_hold(t) || loses_edit(t) || t->may_repeat != NULL || t->hold_reason != NULL;
 }
 
 /* Most plans are never ticked, so each of their done tasks stays done. One sentence is enough for those. */
@@ -162,6 +163,10 @@ static void add_departure(struct st_buf *out, const struct st_import_report *t)
         st_buf_add_text(clause(out), "done, since its boxes are ticked");
         return;
     }
+    if (t->hold_reason != NULL) {
+        st_buf_printf(clause(out), "put on hold, since %s", t->hold_reason);
+        return;
+    }
     if (t->stage == STRATA_STAGE_HELD) {
         st_buf_printf(clause(out),
                       "no longer in the file, and put on hold since another task takes over "
@@ -194,6 +199,9 @@ static void add_changes(struct st_buf *out, const struct st_import_report *t)
                ", and the file's version stands");
     if (t->overwritten != 0)
         st_buf_printf(out, " (`strata show %s --all` has the history)", t->id);
+    if (t->hold_reason != NULL)
+        st_buf_printf(clause(out), "%s (`strata update %s --state open` lifts the hold)",
+                      t->hold_reason, t->id);
     if (t->kept & ST_MERGE_BIT(ST_MERGE_STATE))
         st_buf_printf(clause(out),
                       "the file changed its state, but it stays on hold (`strata update %s --state "

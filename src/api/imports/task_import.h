@@ -63,11 +63,14 @@ struct merged_task {
     bool is_duplicate;   /* another replica has added the same task, which stands for both */
     bool is_replaced, was_replaced_on_hold; /* see ST_REPLACED */
     bool is_undone, has_begun;
+    bool has_parts;
+    bool must_land; /* it is not done, and has a landing rule; only in a three-way import */
 
     /* Beyond merge.result. */
     bool is_ungrouped_now;
     bool is_cancelled_now; /* since the proposal lacks it */
-    struct st_str reason;  /* of the hold that it inherits */
+    struct st_str reason;  /* of the hold that it gets now */
+    bool awaits_decision;  /* that hold is for a conflict with the file */
     struct task_bequest *bequests;
     size_t heir_count;
     const struct merged_task *may_repeat; /* see task_import_doubles.c; or NULL */

@@ -243,6 +243,33 @@ static bool keeps_its_work(struct task_import *m, const struct merged_task *t)
            st_import_stored_value(m, t->entity, "no_code").n > 0;
 }
 
+/* A word in a file is no evidence that the work has landed. But a group is done by its subtasks. */
+static bool skips_landing(const struct merged_task *t)
+{
+    bool ends_by_parts = t->is_group && t->has_parts;
+    return t->must_land && !ends_by_parts &&
+           st_task_version_state(&t->merge.result) == ST_TASK_DONE;
+}
+
+/* Only an operator knows which side is right, so no agent may start before that decision. */
+static void hold_for_decision(struct task_import *m, struct merged_task *t, const char *reason)
+{
+    t->merge.result.values[ST_MERGE_STATE] = ST_STR("held");
+    t->reason = st_import_keep(m, st_str_of(reason));
+    t->awaits_decision = true;
+}
+
+static void hold_unlanded(struct task_import *m, struct merged_task *t)
+{
+    char reason[ST_NUMBERED_SIZE + 128];
+    (void)snprintf(reason, sizeof reason,
+                   "the file has it as done, but Strata has landed no work of it; if it needs "
+                   "none, run `strata done %s --no-code`",
+                   t->entity + 1);
+    hold_for_decision(m, t, reason);
+    t->merge.overwritten &= ~ST_MERGE_BIT(ST_MERGE_STATE);
+}
+
 static int check_state(struct task_import *m, struct merged_task *t)
 {
     strata_task is = {.depends_count = 0};
@@ -253,7 +280,13 @@ static int check_state(struct task_import *m, struct merged_task *t)
 
     const char *state = t->merge.result.values[ST_MERGE_STATE].p;
     const char *awaited = st_person_awaited(m->s, t->entity, &is, state);
+    bool may_be_held = !t->merge.is_running && t->stage != STRATA_STAGE_CANCELLED;
+    if (awaited == NULL && skips_landing(t) && !may_be_held)
+        awaited = "work that has landed";
+
     t->merge.keeps_state = keeps_its_undo(t) || keeps_its_work(m, t) || awaited != NULL;
+    if (!t->merge.keeps_state && skips_landing(t))
+        hold_unlanded(m, t);
     if (m->options.is_silent)
         return STRATA_OK;
 
@@ -292,6 +325,16 @@ static void revive(struct merged_task *t)
     t->merge.overwritten &= ~ST_MERGE_BIT(ST_MERGE_STATE);
 }
 
+/* The edit in Strata may be a correction that the agent needs, and now only the history has it. */
+static void hold_if_overwritten(struct task_import *m, struct merged_task *t)
+{
+    unsigned instructions = ST_MERGE_BIT(ST_MERGE_TITLE) | ST_MERGE_BIT(ST_MERGE_TEXT);
+    bool may_start =
+        st_task_version_state(&t->merge.result) == ST_TASK_OPEN && !t->merge.is_running;
+    if (may_start && (t->merge.overwritten & instructions) != 0)
+        hold_for_decision(m, t, "the file has replaced an edit of its title or text");
+}
+
 static int merge_task(struct task_import *m, struct merged_task *t)
 {
     struct st_task_merge *merge = &t->merge;
@@ -309,6 +352,8 @@ static int merge_task(struct task_import *m, struct merged_task *t)
 
     if (code == STRATA_OK && merge->keeps_state && !st_task_merge(merge, &m->texts))
         return st_lib_no_memory(m->s);
+
+    hold_if_overwritten(m, t);
     return code == STRATA_OK ? check_outside(m, t) : code;
 }
 
@@ -323,10 +368,14 @@ static void discount_part(const struct task_import *m, const struct merged_task 
 }
 
 /* The file may take back a group that it has made. But an unfinished part that the file lacks would then no longer
- * wait for what its group waits for, so the group stays. A model's answer is no reason either. */
+ * wait for what its group waits for, so the group stays. A model's answer is no reason either. Under a landing rule,
+ * a plain task cannot be done without work, so a group that the file has closed stays too. */
 static bool loses_group(const struct task_import *m, const struct merged_task *t)
 {
     bool is_taken_back = t->merge.base.is_group && !st_import_is_group(t->source->item);
+    bool is_closed = st_task_version_state(&t->merge.theirs) == ST_TASK_DONE;
+    if (t->must_land && is_closed)
+        return false;
     return t->is_group && is_taken_back && t->open_parts == 0 && !m->options.by_model;
 }
 
@@ -354,7 +403,9 @@ static void tell_groups(const struct task_import *m, const struct imported *part
 static void follow_parts(struct imported *group)
 {
     struct st_task_merge *merge = &group->task->merge;
-    if (group->has_undone_part && st_task_version_state(&merge->theirs) == ST_TASK_DONE)
+    bool awaits_landing = group->task->must_land && group->has_open_part;
+    bool awaits_part = group->has_undone_part || awaits_landing;
+    if (awaits_part && st_task_version_state(&merge->theirs) == ST_TASK_DONE)
         merge->theirs.values[ST_MERGE_STATE] = ST_STR("");
     if (st_task_version_state(&merge->theirs) != ST_TASK_OPEN)
         return;

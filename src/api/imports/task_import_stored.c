@@ -220,6 +220,7 @@ int st_import_read_task(struct task_import *m, const char *entity, struct merged
     t->key = st_import_keep(m, st_str_of(is.key)).p;
     t->is_group = is.group;
     t->open_parts = summary.open_parts;
+    t->has_parts = summary.parts > 0;
     t->is_duplicate = st_task_folded(&summary);
     t->is_planned = st_import_stored_value(m, entity, ST_PLANNED_FIELD).n > 0;
     read_fields(m, t, &is, &summary);
@@ -232,5 +233,7 @@ int st_import_read_task(struct task_import *m, const char *entity, struct merged
     code = read_base(m, t);
     if (code == ST_OK && t->is_group)
         code = read_first_group(m, t);
+    if (code == ST_OK && summary.state != ST_TASK_DONE)
+        code = m->s->task_hooks->must_land(m->s, t->entity, &t->must_land);
     return st_task_code(m->s, code);
 }

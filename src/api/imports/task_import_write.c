@@ -323,7 +323,8 @@ static struct st_import_report describe(struct task_import *m, const struct merg
         .was_edited = st_task_is_edited(&t->merge, ST_MERGE_TITLE) ||
                       st_task_is_edited(&t->merge, ST_MERGE_TEXT),
         .inherits_from = t->bequests != NULL ? t->bequests->from->entity + 1 : NULL,
-        .inherits_hold = t->reason.n > 0 && t->may_repeat == NULL,
+        .inherits_hold = t->reason.n > 0 && t->may_repeat == NULL && !t->awaits_decision,
+        .hold_reason = t->awaits_decision ? t->reason.p : NULL,
         .removed_dependency = removed_dependency(m, t, changed),
         .has_heirs = t->heir_count > 0,
     };

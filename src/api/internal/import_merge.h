@@ -39,6 +39,8 @@ struct st_import_report {
     bool stays_finished;            /* though the file has it as unfinished */
     const char *inherits_from;      /* the first task whose lines it takes over; or NULL */
     bool inherits_hold;
+    const char
+        *hold_reason; /* why it waits for an operator to decide on the file's change; or NULL */
     /* A task that was on hold, running or done, and whose work this one may be; or NULL. */
     const char *may_repeat;
     enum strata_stage repeated_stage;

@@ -139,6 +139,23 @@ tasks_with_commits() { # tasks_with_commits NAME ...: the name "A" is finished
     json '.data | .records == 0 and (has("changes") | not)'
 }
 
+@test "a task waits if the file replaces an edit of its text" {
+    printf 'id,title,description\n1,clean,Drop the tabels.\n' >a.csv
+    strata import a.csv
+    strata update 1 --data "Drop the tables, except orders."
+    sed -i 's/tabels/tables/' a.csv
+    for _ in first again; do
+        try 0 import a.csv
+        same "$(keys)" "1 held"
+    done
+    has "$(strata pending)" "the file has replaced an edit"
+    has "$(strata show 1 --all)" "except orders"
+
+    strata update 1 --state open
+    strata import a.csv
+    same "$(keys)" "1 ready"
+}
+
 @test "the order that an option gave stays without the option" {
     printf '%s\n' '- [ ] dig' '- [ ] sow' >a.md
     strata import a.md --in-order

@@ -181,8 +181,9 @@ refused() {
     strata import ../tasks.jsonl
     person 0 rules --land main
     echo '{"id":"x-1","title":"parser","status":"closed"}' >../tasks.jsonl
-    refused import ../tasks.jsonl
-    has "$output" "1 is done only when its work has landed"
+    try 0 import ../tasks.jsonl
+    is_state 1 held
+    strata update 1 --state open
 
     strata view add queue --file QUEUE.md
     sed -i.old 's/\[ \]/[x]/' QUEUE.md && rm QUEUE.md.old
@@ -194,6 +195,36 @@ refused() {
     strata import ../tasks.jsonl
     try 0 pending --json
     json '.data.counts.unlanded == 0'
+}
+
+@test "an import that closes tasks under the rule holds them, and applies its other changes" {
+    printf 'id,title,status\n1,dig,open\n2,sow,open\n3,water,open\n' >../tasks.csv
+    strata import ../tasks.csv
+    person 0 rules --land main
+    strata claim 2
+    printf 'id,title,status\n1,dig,done\n2,sow,done\n3,water well,open\n' >../tasks.csv
+    for _ in first again; do
+        try 0 import ../tasks.csv
+        has "$stderr" "task 2 keeps its state"
+        is_state 1 held
+    done
+    has "$(strata show 3)" "water well"
+    has "$(strata pending)" "strata done 1 --no-code"
+
+    strata "done" 1 --no-code
+    is_state 1 'done'
+}
+
+@test "an epic that an import closes under the rule ends with its subtasks" {
+    person 0 rules --land main
+    for statuses in "open open" "done open" "done done"; do
+        # shellcheck disable=SC2086 # a list
+        printf 'id,title,status,parent,type\nJ-1,shop,%s,,Epic\nJ-2,cart,%s,J-1,Task\n' $statuses >../tasks.csv
+        try 0 import ../tasks.csv
+        is_state 1 waiting
+    done
+    strata "done" 2 --no-code
+    is_state 1 'done'
 }
 
 tick_all() {

@@ -92,7 +92,7 @@ setup() {
     try 0 plan PLAN.md --split-again --yes --quiet -- model
     has "$stderr" "both Strata and the file changed its text, and the file's version stands"
     has "$stderr" "drops its dependency on #1, which the file's order contradicts"
-    same "$(tasks)" $'1 waiting Write the CSV\n2 ready Add the button\n3 held Release'
+    same "$(tasks)" $'1 waiting Write the CSV\n2 held Add the button\n3 held Release'
 }
 
 @test "it failed; fix the plan; plan again" {
