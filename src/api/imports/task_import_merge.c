@@ -416,6 +416,28 @@ static void follow_parts(struct imported *group)
         make_base_ours(merge, ST_MERGE_STATE);
 }
 
+/* The group whose channel the task has after the import, as after `add` and `update`; or NULL. */
+static const struct imported *group_to_follow(const struct task_import *m, const struct imported *t)
+{
+    const struct imported *group = st_import_parent(m, t);
+    const struct st_task_merge *merge = &t->task->merge;
+    if (group == NULL || !is_group(group) || merge->theirs.values[ST_MERGE_CHANNEL].n > 0)
+        return NULL;
+
+    bool was_in_same = st_str_equal(merge->ours.values[ST_MERGE_CHANNEL],
+                                    group->task->merge.ours.values[ST_MERGE_CHANNEL]);
+    return !t->task->exists || was_in_same ? group : NULL;
+}
+
+static void follow_channel(const struct task_import *m, struct imported *t)
+{
+    const struct imported *top = t;
+    for (size_t depth = 0; depth < ST_GROUP_DEPTH_MAX && group_to_follow(m, top) != NULL; depth++)
+        top = group_to_follow(m, top);
+    t->task->merge.result.values[ST_MERGE_CHANNEL] =
+        top->task->merge.result.values[ST_MERGE_CHANNEL];
+}
+
 /* --- all tasks -------------------------------------------------------------------------------- */
 
 /* The model is told to leave out what is ticked. */
@@ -463,6 +485,9 @@ int st_import_merge(struct task_import *m)
         follow_parts(t);
         code = merge_task(m, t->task);
     }
+
+    for (struct imported *t = m->tasks; t < end && m->is_three_way && code == STRATA_OK; t++)
+        follow_channel(m, t);
 
     for (size_t i = 0; i < m->merged_count && m->options.by_model && code == STRATA_OK; i++)
         code = end_replaced(m, m->merged[i]);

@@ -2,6 +2,7 @@
 #include "api/tasks/task_draft.h"
 
 #include "api/internal/held_tasks.h"
+#include "api/tasks/task_group_channel.h"
 #include "engine/core/own_entities.h"
 
 #include <stdio.h>
@@ -44,9 +45,17 @@ static int check_part(strata *s, const char *parent, const struct dependencies *
     return code;
 }
 
+static int inherit_channel(struct st_task_draft *d, char room[ST_NAME_SIZE_MAX + 1])
+{
+    enum st_code code = st_group_channel(d->s, d->values[ST_TASK_FIELD_PARENT].p, room);
+    if (room[0] != '\0')
+        st_draft_text(d, ST_TASK_FIELD_CHANNEL, room, STRATA_NUL);
+    return st_task_code(d->s, code);
+}
+
 /* Finds the tasks that the new one refers to. If there are none, the state is not read. */
 static int find_references(struct st_task_draft *d, const char *const *names,
-                           struct dependencies *after)
+                           struct dependencies *after, char channel[ST_NAME_SIZE_MAX + 1])
 {
     strata *s = d->s;
     /* For a new task, "" cannot remove a parent. It is a name that was lost, as in --parent "$UNSET". */
@@ -66,6 +75,8 @@ static int find_references(struct st_task_draft *d, const char *const *names,
         code = st_draft_find_tasks(d);
     if (code == STRATA_OK && has_parent)
         code = check_part(s, d->values[ST_TASK_FIELD_PARENT].p, after);
+    if (code == STRATA_OK && has_parent && !st_draft_has(d, ST_TASK_FIELD_CHANNEL))
+        code = inherit_channel(d, channel);
 
     st_lib_end(s);
     return code;
@@ -174,8 +185,9 @@ int st_task_add_asking(strata *s, const strata_task_new *task, unsigned flags, c
     struct st_op *ops = calloc(after.count + st_task_field_count + ST_RECURRING_OPS, sizeof *ops);
     if (after.entities == NULL || ops == NULL)
         code = st_lib_no_memory(s);
+    char channel[ST_NAME_SIZE_MAX + 1]; /* the draft may borrow it */
     if (code == STRATA_OK)
-        code = find_references(&d, t.after, &after);
+        code = find_references(&d, t.after, &after, channel);
     if (code == STRATA_OK)
         code = st_draft_check_at_once(&d, st_draft_sets(&d, ST_TASK_FIELD_GROUP));
     bool recurs;

@@ -10,10 +10,13 @@
 #include "api/tasks/task_cancel_undo.h"
 #include "api/tasks/task_draft.h"
 #include "api/tasks/task_duplicates.h"
+#include "api/tasks/task_group_channel.h"
 #include "api/tasks/task_if_failed.h"
 #include "api/tasks/task_unclear_dependencies.h"
+#include "base/util/text_scan.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 /* Beside one operation for each field: a comment, and up to three that follow from a new state. */
 #define OPS_MAX (ST_TASK_FIELDS_MAX + 4 + ST_RECURRING_OPS)
@@ -339,6 +342,37 @@ static int write_record(strata *s, struct task_update *u, unsigned flags)
     return code;
 }
 
+/* The subtasks move in the same record, so that a refusal or a crash leaves none of them behind. */
+static int write_with_subtasks(strata *s, struct task_update *u, unsigned flags)
+{
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    ST_AUTO(st_buf_release) struct st_buf subtasks = st_buf_new();
+    size_t count = 0;
+    code = st_task_code(s, st_group_followers(s, u->entity, &subtasks, &count));
+    st_lib_end(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_op *ops = calloc(OPS_MAX + count, sizeof *ops);
+    if (ops == NULL)
+        return st_lib_no_memory(s);
+
+    struct st_op *own_ops = u->record.ops;
+    struct st_str channel = u->draft.values[ST_TASK_FIELD_CHANNEL];
+    enum st_op_kind kind = channel.n > 0 ? ST_OP_SET : ST_OP_UNSET;
+    u->record.ops = ops;
+    for (struct st_str rest = st_buf_str(&subtasks); rest.n > 0;)
+        st_draft_add_op(s, &u->record, kind, st_take_until(&rest, '\0').p, "channel", channel);
+
+    code = write_record(s, u, flags);
+    u->record.ops = own_ops;
+    free(ops);
+    return code;
+}
+
 /* The change is recorded, so a failure here must not look like a refusal. */
 static void tell_holder(strata *s, const struct task_update *u)
 {
@@ -429,8 +463,9 @@ static int update(strata *s, const char *id, const strata_task_change *change, u
     /* The parts of a group may have ended it, or opened it again. Its state must show that first. */
     if (code == STRATA_OK && u.group && !s->log.read_only)
         code = st_task_upkeep(s);
+    bool moves_group = u.group && st_draft_has(&u.draft, ST_TASK_FIELD_CHANNEL);
     if (code == STRATA_OK)
-        code = write_record(s, &u, flags);
+        code = moves_group ? write_with_subtasks(s, &u, flags) : write_record(s, &u, flags);
     if (code == STRATA_OK)
         code = follow_record(s, &u);
 

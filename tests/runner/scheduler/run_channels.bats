@@ -74,10 +74,41 @@ plans() { # plans STATUS TASKS
 
 @test "a subtask without a channel has the rules of its group's channel" {
     strata add shop --group --channel web
-    strata add form --parent 1
+    strata add form --parent 1 --channel default
     agent 'echo work >"task-$T"'
     night 0
     git cat-file -e main:web/task-2
+}
+
+@test "a subtask gets its group's channel, and moves with the group" {
+    strata add shop --group --channel web
+    strata add forms --group --parent 1
+    strata add login --parent 2
+    strata add orders --parent 1 --channel docs
+    strata add finding --parent 3
+    channels_are web,web,web,docs,default
+    try 0 next -c web --json
+    json '.data.seq == 3'
+
+    try 4 update 1 --channel api
+    channels_are web,web,web,docs,default
+    person 0 update 1 --channel api
+    channels_are api,api,api,docs,default
+    person 0 update 1 --channel ""
+    channels_are default,default,default,docs,default
+}
+
+@test "an imported subtask gets its group's channel, and moves with the group" {
+    printf '%s\n' '- [ ] [channel:one] shop' '  - [ ] login' '  - [ ] [channel:docs] notes' >"$TOP/plan.md"
+    strata import "$TOP/plan.md"
+    channels_are one,one,docs
+
+    sed -i 's/:one/:two/' "$TOP/plan.md"
+    echo '  - [ ] logout' >>"$TOP/plan.md"
+    strata import "$TOP/plan.md"
+    channels_are two,two,docs,two
+    try 0 import "$TOP/plan.md" --json
+    json '.data.records == 0'
 }
 
 @test "plan takes a task's channel from the model, or else from its files" {
