@@ -9,4 +9,8 @@
  * branch, as in "api, web". It ends all loans of the handle. */
 int st_task_lacks_channel(strata *s, const char *id, struct st_buf *channels);
 
+/* If the rule of `adder` has guards, a sandbox or pull requests, and task `id` gets around one of them, *option
+ * names that, as in "--guard". Otherwise it is NULL. It ends all loans of the handle. */
+int st_task_lacks_restraint(strata *s, const char *id, const char *adder, const char **option);
+
 #endif

@@ -137,8 +137,14 @@ static bool lands(strata *s, const char *task)
     return strata_landing_rule_get(s, task, &rule) == STRATA_OK && rule.lands;
 }
 
+/* The task whose agent has added another one. */
+struct task_adder {
+    const char *id; /* NULL: no agent of a run has */
+    bool has_worktree;
+};
+
 /* The remark follows the task by a moment. Until then, its author is still at work. */
-static bool was_added_from_worktree(struct worker *w, const char *id)
+static struct task_adder adder_of(struct worker *w, const char *id)
 {
     strata *s = w->h->s;
     strata_task t;
@@ -146,10 +152,14 @@ static bool was_added_from_worktree(struct worker *w, const char *id)
     if (strata_task_get(s, id, &t) == STRATA_OK &&
         st_job_note_of_agent(strata_state_dir(s), t.author, &job) && job.has_tree &&
         job.began_ms <= t.created_ms)
-        return true;
+        return (struct task_adder){host_format(w->h, "%s", job.task), true};
 
-    struct st_str adder = remark_read(s, id, REMARK_ADDED);
-    return st_take_text(&adder, ST_PHRASE_ADDED_BY) && lands(s, host_format(w->h, "%s", adder.p));
+    struct st_str remark = remark_read(s, id, REMARK_ADDED);
+    if (!st_take_text(&remark, ST_PHRASE_ADDED_BY))
+        return (struct task_adder){0};
+
+    const char *adder = host_format(w->h, "%s", remark.p);
+    return (struct task_adder){adder, lands(s, adder)};
 }
 
 /* Why the user cannot have meant the task to edit the checkout. *why NULL: that may be meant. */
@@ -168,7 +178,7 @@ static int find_misplacement(struct worker *w, const char **why)
     if (channels.n > 0)
         *why = host_format(w->h, "It has no channel, and only these have landing rules: %s",
                            st_buf_text(&channels));
-    else if (was_added_from_worktree(w, id))
+    else if (adder_of(w, id).has_worktree)
         *why = "An agent in a worktree added it, but it has no target branch";
     return STRATA_OK;
 }
@@ -195,6 +205,30 @@ static int await_channel(struct worker *w, bool *must_wait)
     return code;
 }
 
+/* Otherwise an agent could have a further task do what its own rule forbids. */
+static int await_restraints(struct worker *w, bool *must_wait)
+{
+    const strata_task_taken *task = &w->attempt.task;
+    const char *adder = adder_of(w, task->id).id;
+    const char *option = NULL;
+    int code =
+        adder != NULL ? st_task_lacks_restraint(w->h->s, task->id, adder, &option) : STRATA_OK;
+    if (option == NULL)
+        return code;
+
+    const char *question =
+        host_format(w->h,
+                    "Which rule is it to have? The agent of task %s added it, but it lacks that "
+                    "task's `%s`. Set that or turn it off with `strata rules --task %s`, and then "
+                    "answer.",
+                    adder, option, task->id);
+    code = strata_task_ask(w->h->s, task->id, task->token, question);
+    *must_wait = code == STRATA_OK;
+    if (*must_wait)
+        work_show(w, RUN_WAITS, "has a weaker rule than the task that added it; asks an operator");
+    return code;
+}
+
 static void warn(void *host, const char *sentence)
 {
     host_warn(host, "%s", sentence);
@@ -216,6 +250,8 @@ static int check_taken(struct worker *w, bool *must_wait)
             code = await_rests(w, must_wait);
         if (code == STRATA_OK && !*must_wait && w->settings->is_run)
             code = await_channel(w, must_wait);
+        if (code == STRATA_OK && !*must_wait && w->settings->is_run)
+            code = await_restraints(w, must_wait);
     } while (host_try_again(w->h, code, since_ms, HOST_PATIENCE_MS));
 
     if (code == STRATA_OK)

@@ -64,6 +64,35 @@ plans() { # plans STATUS TASKS
     has "$(strata pending)" "An agent in a worktree added it"
 }
 
+@test "an added task waits if it lacks the guards of its author's task" {
+    strata add orders --channel api
+    person 0 rules --channel api --guard Makefile
+    person 0 rules --task 1 --guard code
+    agent 'echo work >"task-$T"
+        [ "$T" != 1 ] || { "$S" add paging; echo "- [ ] sorting" | "$S" import -; }
+        [ "$T" != 3 ] || "$S" add index'
+    night 1
+    same "$(xargs <"$EFFECTS")" 1
+    has "$(strata pending)" "The agent of task 1 added it"
+
+    person 0 rules --task 2 --guard code
+    person 0 rules --task 3 --guard none
+    person 0 reply 2 --text yes
+    person 0 reply 3 --text yes
+    night 0
+    states_are done,done,done,done
+}
+
+@test "an added task needs no answer if it has the same guards, or those of its own project" {
+    strata add orders --channel api
+    person 0 rules --channel api --guard code
+    person 0 rules --channel web --guard Makefile
+    agent 'echo work >"task-$T"
+        [ "$T" != 1 ] || { "$S" add paging; "$S" add form --channel web; }'
+    night 0
+    states_are done,done,done
+}
+
 @test "a task that an agent imports inherits the channel" {
     strata add orders --channel api
     agent 'echo work >"task-$T"
