@@ -20,6 +20,8 @@ static void order(struct verdict_turn *t, struct verdict_order next)
 
 static void ask(struct verdict_turn *t, enum verdict_order_kind question, enum verdict_phase phase)
 {
+    ST_ASSERT(question >= VERDICT_READ_STANDING && question != VERDICT_END);
+    ST_ASSERT(phase != VERDICT_IS_NEW && phase != VERDICT_IS_OVER);
     order(t, (struct verdict_order){.kind = question});
     t->v->phase = phase;
 }
@@ -54,6 +56,7 @@ static void end(struct verdict_turn *t, enum job_news news)
 
 static void give_back(struct verdict_turn *t, enum verdict_reason reason, enum job_news news)
 {
+    ST_ASSERT(news != JOB_SUCCEEDED);
     t->v->reason = reason;
     order(t, (struct verdict_order){.kind = VERDICT_GIVE_BACK});
     show(t, SCENE_GIVEN_BACK);
@@ -229,6 +232,7 @@ static void after_asking(struct verdict_turn *t)
  * But work that the agent has put on the target is a change, and the lander has to check it there. */
 static void after_commit(struct verdict_turn *t)
 {
+    ST_ASSERT(t->v->attempt.has_tree && !t->v->attempt.is_review);
     if (t->event->kind == VERDICT_TREE_FAILED)
         after_tree_failure(t, REASON_UNCOMMITTED);
     else if (!t->event->has_changes && !t->event->has_bypassed)
@@ -457,5 +461,7 @@ struct verdict_orders verdict_decide(struct verdict *v, const struct verdict_eve
     /* Otherwise the job would not know what to do next. */
     ST_ASSERT(t.orders.count > 0);
     ST_ASSERT(t.orders.list[t.orders.count - 1].kind >= VERDICT_READ_STANDING);
+    ST_ASSERT((v->phase == VERDICT_IS_OVER) ==
+              (t.orders.list[t.orders.count - 1].kind == VERDICT_END));
     return t.orders;
 }

@@ -136,6 +136,7 @@ static void refund(struct leader_turn *t, uint32_t task, uint32_t count)
 static void stop(struct leader_turn *t)
 {
     struct leader_brakes *b = &t->l->brakes;
+    ST_ASSERT(!b->has_stopped);
     b->has_stopped = true;
     leader_give(t, (struct leader_order){.kind = LEADER_STOP});
 
@@ -195,6 +196,7 @@ static bool retries_login(struct leader *l, const struct leader_job *job)
 /* The other jobs that were running meet the same cause, and open no further case. */
 static void stop_for(struct leader_turn *t, enum job_cause cause)
 {
+    ST_ASSERT(needs_person(cause));
     if (t->l->brakes.has_stopped)
         return;
 
@@ -255,6 +257,7 @@ void brakes_job_runs(struct leader_turn *t, const struct leader_job *job)
 void brakes_job_ended(struct leader_turn *t, const struct leader_event *report)
 {
     struct leader *l = t->l;
+    ST_ASSERT(report->job < 2 * l->settings.jobs);
     const struct leader_job *job = &l->jobs[report->job];
     const struct job_outcome *outcome = &report->outcome;
     if (!l->settings.knows_not_now || outcome->news == JOB_CALLED_OFF ||

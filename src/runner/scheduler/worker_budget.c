@@ -142,6 +142,7 @@ int work_budget_check(struct work_budget *b, const char *task)
 /* amount * factor / divisor, rounded down, but at least 1. */
 static uint64_t scaled(uint64_t amount, uint64_t factor, uint64_t divisor)
 {
+    ST_ASSERT(divisor > 0);
     long double exact = (long double)amount * factor / divisor;
     return exact < STRATA_AMOUNT_MAX ? MAX((uint64_t)exact, 1) : STRATA_AMOUNT_MAX;
 }
@@ -149,6 +150,7 @@ static uint64_t scaled(uint64_t amount, uint64_t factor, uint64_t divisor)
 /* A stop costs the agent its context. So the share is at least the estimate, and doubles after a stop. */
 static uint64_t fair_share(const struct work_budget *b, uint64_t share_count)
 {
+    ST_ASSERT(share_count > 0 && !b->amount_is_fixed);
     uint64_t needed = MAX(b->amount, 2 * MIN(b->stopped_cost, STRATA_AMOUNT_MAX));
     uint64_t wanted = MAX(b->left.unspent / share_count, needed);
     uint64_t possible = MIN(b->left.free, b->ask_above);

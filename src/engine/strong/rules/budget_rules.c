@@ -150,6 +150,10 @@ enum st_code st_budget_room(struct st_rules *l, const struct st_head *h, const s
         else if (left == 0 || c->amount > left)
             out->is = ST_ROOM_SHORT;
     }
+
+    ST_ASSERT(line->time_ms >= b->time_ms);
+    ST_ASSERT(out->is != ST_ROOM_SHORT || out->index < b->count);
+    ST_ASSERT(out->is != ST_ROOM_ENOUGH || out->left > 0);
     return code;
 }
 

@@ -26,5 +26,6 @@ bool st_once_result_parse(struct st_str bytes, struct st_once_result *out)
     }
     out->out = st_take_front(&rest, (size_t)out_size);
     out->err = rest;
+    ST_ASSERT(out->out.n == out_size && out->err.n == err_size);
     return true;
 }
