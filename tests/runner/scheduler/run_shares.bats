@@ -161,6 +161,15 @@ limits_were() {
     has "$stderr" "pass --budget llm, or --budget none"
 }
 
+@test "a run asks before it ignores a budget in the tokens that its client reports" {
+    add_tasks 1
+    fake_program codex true
+    person 0 budget set llm 5000 tokens
+    try 2 run codex
+    has "$stderr" "a budget in tokens"
+    has "$stderr" "pass --budget llm, or --budget none"
+}
+
 @test "a run asks before it ignores a budget in USD" {
     add_tasks 2
     stepping_client 1

@@ -5,13 +5,31 @@
 #include "runner/clients/client.h"
 #include "runner/scheduler/worker_budget.h"
 
+/* The limit that `run` proposes, in the first of these units that the client reports. */
+static const struct client_limit {
+    enum cost_measure measure;
+    const char *unit;
+    uint64_t per_day;
+} limits[] = {
+    {COST_DOLLARS, "USD", 20}, {COST_TOKENS, "tokens", 20000000}, {COST_REQUESTS, "requests", 100}};
+
+/* NULL: the client reports no cost. */
+static const struct client_limit *limit_of(const struct client *client)
+{
+    for (size_t i = 0; i < sizeof limits / sizeof *limits; i++)
+        if (headless_client_reports(client, limits[i].measure))
+            return &limits[i];
+    return NULL;
+}
+
 struct budget_search {
+    const struct client_limit *limit;
     struct cli *c;
     const char *own; /* the name that the client's budget has; "" without a client */
     bool has_own;
     bool has_one_named_none;
-    const char *other;   /* NULL: there is none */
-    json_t *in_dollars;  /* the names of such budgets; only during the search */
+    const char *other; /* NULL: there is none */
+    json_t *in_unit;   /* the names of the budgets in the unit of `limit`; only during the search */
     const char *choices; /* the options for those that the user may have meant; NULL: none */
 };
 
@@ -19,8 +37,12 @@ static int note_budget(void *arg, const strata_budget *budget)
 {
     struct budget_search *search = arg;
     bool is_of_client = st_text_starts(st_str_of(budget->name), RUN_BUDGET_PREFIX);
-    if (work_measure_of(budget->unit) == COST_DOLLARS)
-        (void)json_object_set_new(search->in_dollars, budget->name, json_true());
+    enum cost_measure measure = work_measure_of(budget->unit);
+    bool is_in_unit = search->limit != NULL && measure == search->limit->measure;
+
+    /* Money is the same for all clients, but one client's tokens are not those of another. */
+    if (is_in_unit && (measure == COST_DOLLARS || !is_of_client))
+        (void)json_object_set_new(search->in_unit, budget->name, json_true());
     search->has_one_named_none |= strcmp(budget->name, "none") == 0;
 
     bool tells_more = search->other == NULL || !is_of_client;
@@ -61,40 +83,33 @@ static const char *budgets_for_agents(struct cli *c, json_t *names)
 
 static int find_budgets(struct cli *c, const struct client *client, struct budget_search *found)
 {
-    json_auto_t *in_dollars = json_object();
-    *found = (struct budget_search){.c = c, .own = "", .in_dollars = in_dollars};
+    json_auto_t *in_unit = json_object();
+    *found =
+        (struct budget_search){.c = c, .limit = limit_of(client), .own = "", .in_unit = in_unit};
     if (client != NULL)
         found->own = cli_format(c, RUN_BUDGET_PREFIX "%s", client->name);
 
     int code = strata_budget_each(c->s, NULL, note_budget, found);
-    if (!found->has_own && headless_client_reports(client, COST_DOLLARS))
-        found->choices = budgets_for_agents(c, in_dollars);
-    found->in_dollars = NULL;
+    if (!found->has_own)
+        found->choices = budgets_for_agents(c, in_unit);
+    found->in_unit = NULL;
     return code;
 }
 
 strata_budget_change run_budget_proposed(struct cli *c, const struct work_settings *settings)
 {
-    static const struct {
-        enum cost_measure measure;
-        const char *unit;
-        uint64_t per_day;
-    } limits[] = {{COST_DOLLARS, "USD", 20},
-                  {COST_TOKENS, "tokens", 20000000},
-                  {COST_REQUESTS, "requests", 100}};
-
     struct budget_search found;
     bool lacks_limit = settings->budget.name == NULL && !settings->budget.is_declined &&
                        find_budgets(c, settings->client, &found) == STRATA_OK && !found.has_own &&
                        found.choices == NULL;
-    for (size_t i = 0; lacks_limit && i < sizeof limits / sizeof *limits; i++)
-        if (headless_client_reports(settings->client, limits[i].measure))
-            return (strata_budget_change){.size = sizeof(strata_budget_change),
-                                          .budget = found.own,
-                                          .amount = limits[i].per_day * STRATA_AMOUNT_ONE,
-                                          .unit = limits[i].unit,
-                                          .per = STRATA_PER_DAY};
-    return (strata_budget_change){0};
+    if (!lacks_limit || found.limit == NULL)
+        return (strata_budget_change){0};
+
+    return (strata_budget_change){.size = sizeof(strata_budget_change),
+                                  .budget = found.own,
+                                  .amount = found.limit->per_day * STRATA_AMOUNT_ONE,
+                                  .unit = found.limit->unit,
+                                  .per = STRATA_PER_DAY};
 }
 
 static const char *remedy_with(struct cli *c, const char *choices)
@@ -103,10 +118,12 @@ static const char *remedy_with(struct cli *c, const char *choices)
 }
 
 /* A preview spends nothing, and a trial lists this among its points. */
-static int ask_for_choice(struct cli *c, struct work_settings *settings, const char *choices)
+static int ask_for_choice(struct cli *c, struct work_settings *settings,
+                          const struct budget_search *found)
 {
-    const char *lack = "the workspace has a budget in USD, but this run would not use it";
-    const char *remedy = remedy_with(c, choices);
+    const char *lack = cli_format(
+        c, "the workspace has a budget in %s, but this run would not use it", found->limit->unit);
+    const char *remedy = remedy_with(c, found->choices);
     if (cli_given(c, &opt_work_try)) {
         settings->budget.lack = lack;
         settings->budget.remedy = remedy;
@@ -157,7 +174,7 @@ int run_budget_choose(struct cli *c, struct work_settings *settings)
 
     const struct budget_search found = choice.found;
     if (found.choices != NULL)
-        return ask_for_choice(c, settings, found.choices);
+        return ask_for_choice(c, settings, &found);
     if (found.has_own)
         cli_note(c, "this run stops at the limit of the budget %s; see: strata budget", found.own);
 
@@ -196,7 +213,8 @@ int run_budget_choose_for_plan(struct cli *c, struct budget_settings *budget)
     const struct budget_search found = choice.found;
     if (found.choices != NULL)
         return cli_error(c, STRATA_USAGE, remedy_with(c, found.choices),
-                         "the workspace has a budget in USD, but planning would not use it");
+                         "the workspace has a budget in %s, but planning would not use it",
+                         found.limit->unit);
     if (!found.has_own && found.other != NULL)
         cli_warn(c,
                  "planning ignores the budget %s, and has no spending limit; to use it, pass: "
