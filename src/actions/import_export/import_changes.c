@@ -191,7 +191,8 @@ static void add_changes(struct st_buf *out, const struct st_import_report *t)
         st_buf_add_text(clause(out), "now a group, which ends with its subtasks");
     if (t->removed_dependency != NULL)
         st_buf_printf(clause(out), "no longer waits for #%s", t->removed_dependency);
-    if (changes_state(t))
+    bool stays_on_hold = t->hold_reason != NULL && t->stage_before == STRATA_STAGE_HELD;
+    if (changes_state(t) && !stays_on_hold)
         st_buf_printf(clause(out), "state was %s, now %s", import_stage_words(t->stage_before),
                       import_stage_words(t->stage));
 
