@@ -4,7 +4,11 @@
 #include "api/commits/git_tree.h"
 #include "api/internal/front_rules.h"
 #include "api/internal/lost_prerequisite.h"
+#include "base/os/path_names.h"
 #include "base/util/text_scan.h"
+
+#include <errno.h>
+#include <inttypes.h>
 
 /* Each rule costs a set-up and a check. A plan whose every task has its own would take a night. */
 #define RULES_MAX 16
@@ -163,25 +167,45 @@ static void name_untried(struct trial *t, const struct trial_rules *rules)
                       "choose fewer tasks with --channel");
 }
 
+/* Runs from cron can overlap. So a run without a rule holds the lock of its checkout until its process ends. */
+static bool meets_other_run(struct trial *t, const char *root)
+{
+    struct st_pathname lock =
+        st_path_in(strata_state_dir(t->h->s), "work/checkout-%08" PRIx32, st_path_hash(root));
+    if (st_file_is_locked(lock.text))
+        return true;
+    if (t->is_asked_for || !st_directory_make_above(lock.text, 0777))
+        return false;
+    return st_file_lock(lock.text) < 0 && errno == ETIMEDOUT;
+}
+
 /* Two agents in one checkout overwrite each other's edits, and both tasks still count as done. */
 static bool refuse_sharing(struct trial *t, const struct trial_rules *rules)
 {
     char root[STRATA_PATH_SIZE];
     struct st_git_tree checkout;
-    bool may_share = t->settings->jobs > 1 && (!rules->has_choice || rules->sharing_count > 1);
-    if (!may_share || !strata_work_tree(host_dir(t->h), root) || !st_git_tree_open(root, &checkout))
+    bool lacks_choice = !rules->has_choice || rules->sharing_count > 1;
+    if (!lacks_choice || !strata_work_tree(host_dir(t->h), root) ||
+        !st_git_tree_open(root, &checkout))
+        return false;
+
+    bool has_jobs = t->settings->jobs > 1;
+    if (!has_jobs && (rules->has_choice || !meets_other_run(t, root)))
         return false;
 
     ST_AUTO(st_buf_release) struct st_buf branch = st_buf_new();
     st_git_tree_read_head(&checkout);
     out_add_shell_word(&branch, checkout.branch[0] != '\0' ? checkout.branch : "BRANCH");
-    tell_of_rules(t, TRIAL_HOPELESS,
-                  "without a target branch, parallel jobs would share this checkout, and "
-                  "overwrite each other's work",
-                  host_format(t->h,
-                              "give each task a worktree with `strata rules --land %s`. If they "
-                              "are meant to share it: `strata rules --land none`",
-                              st_buf_text(&branch)));
+    tell_of_rules(
+        t, TRIAL_HOPELESS,
+        host_format(t->h,
+                    "without a target branch, %s would share this checkout, and "
+                    "overwrite each other's work",
+                    has_jobs ? "parallel jobs" : "this run and one that is still working"),
+        host_format(t->h,
+                    "give each task a worktree with `strata rules --land %s`. If they "
+                    "are meant to share it: `strata rules --land none`",
+                    st_buf_text(&branch)));
     return true;
 }
 

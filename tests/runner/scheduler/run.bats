@@ -278,6 +278,20 @@ one_of_six_is_claimed() {
     try 2 run --jobs 0 -- true
 }
 
+@test "in a Git repository, a second run needs a target branch, or --land none" {
+    git init -q -b trunk
+    add_tasks 2
+    agent '[ "$T" != 1 ] || until [ -e "$TOP/go" ]; do touch "$TOP/began"; sleep 0.1; done'
+    start_night --task 1
+    eventually test -e "$TOP/began"
+    night 2 --task 2
+    has "$stderr" "this run and one that is still working"
+
+    touch "$TOP/go"
+    night_ends_with 0
+    night 0
+}
+
 @test "in a Git repository, several jobs need a target branch, or --land none" {
     git init -q -b trunk
     add_tasks 2
