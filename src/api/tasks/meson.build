@@ -21,7 +21,6 @@ library_sources += files(
   'task_finish.c',
   'task_grant.c',
   'task_graph.c',
-  'task_group_channel.c',
   'task_handover.c',
   'task_if_failed.c',
   'task_ledger_to_log.c',

@@ -2,7 +2,6 @@
 #include "api/tasks/task_draft.h"
 
 #include "api/internal/held_tasks.h"
-#include "api/tasks/task_group_channel.h"
 #include "engine/core/own_entities.h"
 
 #include <stdio.h>
@@ -45,11 +44,15 @@ static int check_part(strata *s, const char *parent, const struct dependencies *
     return code;
 }
 
+/* The index lists ready tasks by their own channel, so a subtask stores that of its group. */
 static int inherit_channel(struct st_task_draft *d, char room[ST_NAME_SIZE_MAX + 1])
 {
-    enum st_code code = st_group_channel(d->s, d->values[ST_TASK_FIELD_PARENT].p, room);
-    if (room[0] != '\0')
+    struct st_task t;
+    enum st_code code = st_task_summary(d->s, d->values[ST_TASK_FIELD_PARENT].p, &t);
+    if (code == ST_OK && t.is_group && !st_str_equal(t.channel, ST_STR(ST_CHANNEL_DEFAULT))) {
+        snprintf(room, ST_NAME_SIZE_MAX + 1, "%.*s", (int)t.channel.n, t.channel.p);
         st_draft_text(d, ST_TASK_FIELD_CHANNEL, room, STRATA_NUL);
+    }
     return st_task_code(d->s, code);
 }
 

@@ -10,10 +10,8 @@
 #include "api/tasks/task_cancel_undo.h"
 #include "api/tasks/task_draft.h"
 #include "api/tasks/task_duplicates.h"
-#include "api/tasks/task_group_channel.h"
 #include "api/tasks/task_if_failed.h"
 #include "api/tasks/task_unclear_dependencies.h"
-#include "base/util/text_scan.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -342,34 +340,62 @@ static int write_record(strata *s, struct task_update *u, unsigned flags)
     return code;
 }
 
-/* The subtasks move in the same record, so that a refusal or a crash leaves none of them behind. */
+struct group_move {
+    char from[ST_NAME_SIZE_MAX + 1];
+    struct st_op ops[ST_RECORD_OPS_MAX + OPS_MAX]; /* with more subtasks, the record is refused */
+    char subtasks[ST_RECORD_OPS_MAX][ST_NUMBERED_SIZE + 1];
+};
+
+/* A task has one parent. So if two replicas have made a cycle of groups, it leads back to the changed one. */
+static enum st_code move_subtasks(struct task_update *u, struct group_move *move, const char *group)
+{
+    strata *s = u->draft.s;
+    struct st_str to = u->draft.values[ST_TASK_FIELD_CHANNEL];
+    enum st_code code = ST_OK;
+    for (char part[ST_NUMBERED_SIZE + 1] = "";
+         code == ST_OK && u->record.op_count < ST_RECORD_OPS_MAX;) {
+        struct st_task t;
+        code = st_task_list_next(s, st_task_key_parts, group, part);
+        if (code == ST_OK)
+            code = st_task_summary(s, part, &t);
+
+        bool follows = code == ST_OK && t.is_task && st_str_equal(t.channel, st_str_of(move->from));
+        if (follows && strcmp(part, u->entity) != 0) {
+            const char *entity = strcpy(move->subtasks[u->record.op_count], part);
+            st_draft_add_op(s, &u->record, to.n > 0 ? ST_OP_SET : ST_OP_UNSET, entity, "channel",
+                            to);
+        }
+    }
+    return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
+/* The subtasks in a group's channel move in the same record, so that a refusal or a crash leaves none behind. */
 static int write_with_subtasks(strata *s, struct task_update *u, unsigned flags)
 {
-    int code = st_lib_begin(s);
-    if (code != STRATA_OK)
+    struct group_move *move = calloc(1, sizeof *move);
+    int code = move != NULL ? st_lib_begin(s) : st_lib_no_memory(s);
+    if (move == NULL || code != STRATA_OK) {
+        free(move);
         return code;
+    }
 
-    ST_AUTO(st_buf_release) struct st_buf subtasks = st_buf_new();
-    size_t count = 0;
-    code = st_task_code(s, st_group_followers(s, u->entity, &subtasks, &count));
+    struct st_task t;
+    u->record.ops = move->ops;
+    enum st_code got = st_task_summary(s, u->entity, &t);
+    if (got == ST_OK) {
+        snprintf(move->from, sizeof move->from, "%.*s", (int)t.channel.n, t.channel.p);
+        got = move_subtasks(u, move, u->entity);
+    }
+    for (size_t i = 0; i < u->record.op_count && got == ST_OK; i++)
+        if (st_task_is_group(s, move->subtasks[i]))
+            got = move_subtasks(u, move, move->subtasks[i]);
+
+    code = st_task_code(s, got);
     st_lib_end(s);
-    if (code != STRATA_OK)
-        return code;
-
-    struct st_op *ops = calloc(OPS_MAX + count, sizeof *ops);
-    if (ops == NULL)
-        return st_lib_no_memory(s);
-
-    struct st_op *own_ops = u->record.ops;
-    struct st_str channel = u->draft.values[ST_TASK_FIELD_CHANNEL];
-    enum st_op_kind kind = channel.n > 0 ? ST_OP_SET : ST_OP_UNSET;
-    u->record.ops = ops;
-    for (struct st_str rest = st_buf_str(&subtasks); rest.n > 0;)
-        st_draft_add_op(s, &u->record, kind, st_take_until(&rest, '\0').p, "channel", channel);
-
-    code = write_record(s, u, flags);
-    u->record.ops = own_ops;
-    free(ops);
+    if (code == STRATA_OK)
+        code = write_record(s, u, flags);
+    u->record.ops = NULL;
+    free(move);
     return code;
 }
 
