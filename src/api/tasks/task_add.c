@@ -44,9 +44,21 @@ static int check_part(strata *s, const char *parent, const struct dependencies *
     return code;
 }
 
+/* The index lists ready tasks by their own channel, so a subtask stores that of its group. */
+static int inherit_channel(struct st_task_draft *d, char room[ST_NAME_SIZE_MAX + 1])
+{
+    struct st_task t;
+    enum st_code code = st_task_summary(d->s, d->values[ST_TASK_FIELD_PARENT].p, &t);
+    if (code == ST_OK && t.is_group && !st_str_equal(t.channel, ST_STR(ST_CHANNEL_DEFAULT))) {
+        snprintf(room, ST_NAME_SIZE_MAX + 1, "%.*s", (int)t.channel.n, t.channel.p);
+        st_draft_text(d, ST_TASK_FIELD_CHANNEL, room, STRATA_NUL);
+    }
+    return st_task_code(d->s, code);
+}
+
 /* Finds the tasks that the new one refers to. If there are none, the state is not read. */
 static int find_references(struct st_task_draft *d, const char *const *names,
-                           struct dependencies *after)
+                           struct dependencies *after, char channel[ST_NAME_SIZE_MAX + 1])
 {
     strata *s = d->s;
     /* For a new task, "" cannot remove a parent. It is a name that was lost, as in --parent "$UNSET". */
@@ -66,6 +78,8 @@ static int find_references(struct st_task_draft *d, const char *const *names,
         code = st_draft_find_tasks(d);
     if (code == STRATA_OK && has_parent)
         code = check_part(s, d->values[ST_TASK_FIELD_PARENT].p, after);
+    if (code == STRATA_OK && has_parent && !st_draft_has(d, ST_TASK_FIELD_CHANNEL))
+        code = inherit_channel(d, channel);
 
     st_lib_end(s);
     return code;
@@ -174,8 +188,9 @@ int st_task_add_asking(strata *s, const strata_task_new *task, unsigned flags, c
     struct st_op *ops = calloc(after.count + st_task_field_count + ST_RECURRING_OPS, sizeof *ops);
     if (after.entities == NULL || ops == NULL)
         code = st_lib_no_memory(s);
+    char channel[ST_NAME_SIZE_MAX + 1]; /* the draft may borrow it */
     if (code == STRATA_OK)
-        code = find_references(&d, t.after, &after);
+        code = find_references(&d, t.after, &after, channel);
     if (code == STRATA_OK)
         code = st_draft_check_at_once(&d, st_draft_sets(&d, ST_TASK_FIELD_GROUP));
     bool recurs;

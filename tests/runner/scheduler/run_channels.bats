@@ -64,6 +64,35 @@ plans() { # plans STATUS TASKS
     has "$(strata pending)" "An agent in a worktree added it"
 }
 
+@test "an added task waits if it lacks the guards of its author's task" {
+    strata add orders --channel api
+    person 0 rules --channel api --guard Makefile
+    person 0 rules --task 1 --guard code
+    agent 'echo work >"task-$T"
+        [ "$T" != 1 ] || { "$S" add paging; echo "- [ ] sorting" | "$S" import -; }
+        [ "$T" != 3 ] || "$S" add index'
+    night 1
+    same "$(xargs <"$EFFECTS")" 1
+    has "$(strata pending)" "The agent of task 1 added it"
+
+    person 0 rules --task 2 --guard code
+    person 0 rules --task 3 --guard none
+    person 0 reply 2 --text yes
+    person 0 reply 3 --text yes
+    night 0
+    states_are done,done,done,done
+}
+
+@test "an added task needs no answer if it has the same guards, or those of its own project" {
+    strata add orders --channel api
+    person 0 rules --channel api --guard code
+    person 0 rules --channel web --guard Makefile
+    agent 'echo work >"task-$T"
+        [ "$T" != 1 ] || { "$S" add paging; "$S" add form --channel web; }'
+    night 0
+    states_are done,done,done
+}
+
 @test "a task that an agent imports inherits the channel" {
     strata add orders --channel api
     agent 'echo work >"task-$T"
@@ -74,10 +103,41 @@ plans() { # plans STATUS TASKS
 
 @test "a subtask without a channel has the rules of its group's channel" {
     strata add shop --group --channel web
-    strata add form --parent 1
+    strata add form --parent 1 --channel default
     agent 'echo work >"task-$T"'
     night 0
     git cat-file -e main:web/task-2
+}
+
+@test "a subtask gets its group's channel, and moves with the group" {
+    strata add shop --group --channel web
+    strata add forms --group --parent 1
+    strata add login --parent 2
+    strata add orders --parent 1 --channel docs
+    strata add finding --parent 3
+    channels_are web,web,web,docs,default
+    try 0 next -c web --json
+    json '.data.seq == 3'
+
+    try 4 update 1 --channel api
+    channels_are web,web,web,docs,default
+    person 0 update 1 --channel api
+    channels_are api,api,api,docs,default
+    person 0 update 1 --channel ""
+    channels_are default,default,default,docs,default
+}
+
+@test "an imported subtask gets its group's channel, and moves with the group" {
+    printf '%s\n' '- [ ] [channel:one] shop' '  - [ ] login' '  - [ ] [channel:docs] notes' >"$TOP/plan.md"
+    strata import "$TOP/plan.md"
+    channels_are one,one,docs
+
+    sed -i 's/:one/:two/' "$TOP/plan.md"
+    echo '  - [ ] logout' >>"$TOP/plan.md"
+    strata import "$TOP/plan.md"
+    channels_are two,two,docs,two
+    try 0 import "$TOP/plan.md" --json
+    json '.data.records == 0'
 }
 
 @test "plan takes a task's channel from the model, or else from its files" {
