@@ -4,6 +4,8 @@
 #include "base/util/text_scan.h"
 #include "engine/privacy/file_names.h"
 #include "engine/privacy/file_verdict.h"
+#include "engine/privacy/secret_formats.h"
+#include "engine/privacy/secret_shapes.h"
 
 #define GENERATED_FOLDERS ".* gen *generated*"
 #define BUILD_FOLDERS                                                                              \
@@ -23,6 +25,16 @@
     "package-lock.json "                                                                           \
     "pnpm-*.yaml tsconfig*.json deno.json composer.json pubspec.yaml CMakePresets.json "           \
     "requirements.txt requirements-*.txt"
+/* The ends of names whose values only describe a secret, as in TOKEN_URL, and keys that open nothing. */
+#define OTHER_SETTINGS                                                                             \
+    "*url *uri *endpoint *host *path *file *dir *prefix *name *header *type *algorithm *hasher "   \
+    "*issuer *audience *ttl *timeout *lifetime *expires *expires_in *expiry *expiration *seconds " \
+    "*minutes *days *enabled "                                                                     \
+    "*cache_key *sort_key"
+#define DEFAULT_PASSWORDS                                                                          \
+    "password secret postgres mysql root admin guest redis rabbitmq mongo minioadmin"
+#define PLACEHOLDER_WORDS                                                                          \
+    "your change changeme replace example dummy placeholder xxx* dev development local test"
 /* Shorter values are mostly switches and numbers. */
 #define SECRET_SIZE_MIN   6
 #define BARE_KEY_SIZE_MIN 32
@@ -80,7 +92,7 @@ bool st_path_is_temporary(const char *path)
 
 bool st_path_is_test(const char *path)
 {
-    return is_in_folder(path, "test tests __tests__ spec") ||
+    return is_in_folder(path, "test tests __tests__ spec e2e") ||
            st_name_is_one_of(st_name_of_path(path), "test_* *_test.* *.test.* *.spec.*");
 }
 
@@ -100,6 +112,30 @@ static bool names_secret(struct st_str name)
     return false;
 }
 
+/* A digit or a sign shows that someone has chosen the value, unless it is the usual "123". */
+static bool is_placeholder(struct st_str value)
+{
+    value = st_text_trim(value, "123");
+    if (st_text_has_digit(value) || st_name_is_one_of(value, "*!* *@* *#* *$* *%*"))
+        return false;
+
+    bool are_defaults = st_name_next_word(&(struct st_str){value.p, value.n}).n > 0;
+    for (struct st_str word; (word = st_name_next_word(&value)).n > 0;) {
+        if (st_name_is_one_of(word, PLACEHOLDER_WORDS))
+            return true;
+        are_defaults &= st_name_is_one_of(word, DEFAULT_PASSWORDS);
+    }
+    return are_defaults;
+}
+
+/* The value has the form "SCHEME://USER:PASSWORD@HOST". */
+static bool has_own_password(struct st_str url)
+{
+    (void)st_take_last(&url, '@');
+    struct st_str password = st_take_last(&url, ':');
+    return !st_str_equal(password, st_take_last(&url, '/')) && !is_placeholder(password);
+}
+
 bool st_line_is_private(const char *path, struct st_str line)
 {
     struct st_str value = line;
@@ -113,7 +149,22 @@ bool st_line_is_private(const char *path, struct st_str line)
                st_text_find(name, "_") == NULL && st_text_find(name, " ") == NULL;
 
     bool is_reference = st_name_is_one_of(value, "*${* *<%* *environ* *env.* *env(* *env[*");
-    return !is_reference && (names_secret(name) || st_name_is_one_of(line, "*://*:*@*"));
+    bool has_login = st_name_is_one_of(line, "*://*:*@*");
+    if (is_reference || !(has_login || names_secret(name)))
+        return false;
+    if (st_has_secret(line))
+        return true;
+    if (has_login)
+        return has_own_password(line);
+
+    const char *comment = st_text_find(value, " #");
+    value.n = comment != NULL && comment > value.p ? (size_t)(comment - value.p) : value.n;
+    value = st_text_trim(value, " \t\"',");
+    bool is_prose = st_text_starts(line, "#") && st_text_find(line, "=") == NULL &&
+                    st_text_find(value, " ") != NULL;
+    bool is_other = st_name_is_one_of(st_text_trim(name, " \t\"'"), OTHER_SETTINGS) ||
+                    st_name_is_one_of(value, "http*://* //* ./* true false");
+    return st_value_is_random(value) || !(is_prose || is_other || is_placeholder(value));
 }
 
 static bool has_private_line(const char *path, struct st_str text)

@@ -21,7 +21,7 @@ bool st_path_is_temporary(const char *path);
 bool st_path_is_test(const char *path);
 /* Stricter than for a shared file, since projects have pages and data named after passwords and tokens. */
 bool st_path_is_credential_file(const char *path);
-/* For a line of a private file: whether it sets a password or a key, whatever the value looks like. */
+/* For a line of a private file: whether it sets a password or a key, however weak. A default or a placeholder is none. */
 bool st_line_is_private(const char *path, struct st_str line);
 /* For a file that no one has committed: whether its name or its lines show passwords that the screen may not find. */
 bool st_file_has_credentials(const char *path, struct st_str text);
