@@ -2,6 +2,7 @@
 #include "engine/privacy/secret_shapes.h"
 
 #include "base/util/text_scan.h"
+#include "engine/privacy/file_names.h"
 #include "engine/privacy/secret_fields.h"
 
 /* Sizes in characters. Shorter random values are mostly ids. */
@@ -294,10 +295,17 @@ static bool ends_with_login(struct st_str before)
     return st_str_equal(option, ST_STR("-u")) || st_str_equal(option, ST_STR("--user"));
 }
 
+/* "Cookie: theme=dark; session=" */
+static bool ends_with_session_cookie(struct st_str before)
+{
+    struct st_str line = st_take_last(&before, '\n');
+    return st_name_is_one_of(line, "*cookie:*sess*= *cookie:*sid=");
+}
+
 /* Whether a clear label names the value directly: "token is ", "API_KEY_PROD=". */
 static bool is_named(struct st_str before)
 {
-    if (ends_with_login(before))
+    if (ends_with_login(before) || ends_with_session_cookie(before))
         return true;
 
     struct st_str gap, word = take_last_word(&before, &gap);

@@ -79,6 +79,8 @@ static const struct {
     {"see the page\ntoken: [[<a32>]]", labelled},
     {"| token | [[<h40>]] |", labelled},
     {"curl -H 'Authorization: Bearer [[<h64>]]'", labelled},
+    {"curl -H 'Cookie: theme=dark; session=[[<a32>]]'", labelled},
+    {"Set-Cookie: sessionid=[[<h32>]]; Path=/", labelled},
     {"Authorization: Basic [[<a30>]]==", labelled},
     {"https://host/v1?q=rain&key=[[<h32>]]&days=3", labelled},
     {"<password>[[<a20>]]</password>", labelled},
