@@ -162,6 +162,29 @@ void guard_add_destination(struct st_buf *patterns, const char *path, const char
         st_buf_truncate(patterns, start);
 }
 
+/* A pattern that begins with a member's folder is meant for that member alone. */
+static bool is_from_each_top(struct st_str pattern, const struct st_members *members)
+{
+    struct st_str file = st_take_until(&pattern, ':');
+    bool is_from_top = file.n > 1 && memchr(file.p, '/', file.n - 1) != NULL;
+    file = st_text_trim(file, "/");
+    struct st_str first = st_take_until(&file, '/');
+    ST_EACH_MEMBER (m, members)
+        is_from_top &= !st_str_equal(first, st_str_of(m->name));
+    return is_from_top;
+}
+
+void guard_add_patterns(struct st_buf *out, const char *patterns, const struct st_members *members)
+{
+    for (struct st_str rest = st_str_of(patterns), line; st_line_next(&rest, &line);) {
+        st_buf_add_line(out, line);
+        const char *sign = st_take_text(&line, ST_GUARD_EXEMPTION) ? ST_GUARD_EXEMPTION : "";
+        if (is_from_each_top(line, members))
+            ST_EACH_MEMBER (m, members)
+                st_buf_printf(out, "%s/%s/%.*s\n", sign, m->name, (int)line.n, line.p);
+    }
+}
+
 #define NODE_TOOLS "npm pnpm yarn bun"
 
 /* A tool reads the first of several names that it finds. So a row has all, also those that are rare. */

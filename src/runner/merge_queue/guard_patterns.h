@@ -12,11 +12,13 @@
 #ifndef ST_LANDING_GUARD_PATTERNS_H
 #define ST_LANDING_GUARD_PATTERNS_H
 
-#include "base/pure/buffer.h"
+#include "base/git/git_members.h"
 
 /* `leads_on`: the path is a symbolic link or a submodule. It then also matches if the pattern names it as a
  * folder on the way, since it decides what is found there. */
 bool guard_matches(struct st_str patterns, const char *path, bool leads_on);
+/* Appends a rule's patterns. One that matches from the top also matches from the top of each member. */
+void guard_add_patterns(struct st_buf *out, const char *patterns, const struct st_members *members);
 /* Appends a line that matches where the link at `path` points. Nothing, if that is outside the project. */
 void guard_add_destination(struct st_buf *patterns, const char *path, const char *destination);
 /* Appends the text in small letters. Returns the text of `out`. */

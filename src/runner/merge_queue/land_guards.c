@@ -305,9 +305,13 @@ static enum guard_verdict judge(struct judging *j, struct lander *l, const strat
     *j = (struct judging){.lander = l, .git = &l->git, .names = json_object()};
     j->any = j->existing = j->changes = j->files = j->diff = empty;
     j->has_guards = l->rules.guard[0] != '\0' || l->rules.guard_existing[0] != '\0';
+
+    struct st_members members = {0};
+    if (st_target_has_members(l->rules.rule.target))
+        (void)st_members_parse(l->rules.rule.target, &members);
     st_buf_add_text(&j->any, "/" ST_RULES_FILE "\n");
-    st_buf_add_text(&j->any, l->rules.guard);
-    st_buf_add_text(&j->existing, l->rules.guard_existing);
+    guard_add_patterns(&j->any, l->rules.guard, &members);
+    guard_add_patterns(&j->existing, l->rules.guard_existing, &members);
     if (!judge_harm(j, change) || !judge_work(j, bases, change))
         return GUARDS_GIT_FAILED;
     if (j->count == 0 || is_operators_revert(l, task))

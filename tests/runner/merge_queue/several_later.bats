@@ -137,6 +137,23 @@ replace_api_by_web() {
     same "$(git -C lib log -1 --format=%B)" "Undo task 1: task 1"
 }
 
+@test "a guard applies from the top of each repository, unless it names one" {
+    mkdir -p lib/tests lib/vendor/tests
+    touch lib/tests/old lib/vendor/tests/old
+    commit_in lib Tests
+    land_in_both --guard-existing 'tests/**' --guard 'api/docs/**'
+    add_tasks 3
+    agent 'case $T in
+        1) echo weak >lib/tests/old ;;
+        2) mkdir api/docs; echo new >api/docs/new ;;
+        3) mkdir -p lib/api/docs; echo new | tee lib/tests/new lib/vendor/tests/old >lib/api/docs/new ;;
+        esac'
+    night 1
+    has "$(strata pending)" "task 1 touches guarded files: lib/tests/old"
+    has "$(strata pending)" "task 2 touches guarded files: api/docs/new"
+    same "$(subjects lib)" "task 3|Tests|Begin"
+}
+
 @test "the command that a guard offers works in the user's folder" {
     land_in_both --guard needs
     add_tasks 1
