@@ -52,7 +52,7 @@ enum st_code st_composed_move_end(struct st_git *g, const struct st_composed_mov
 
 /* --- composed_files.c ------------------------------------------------------------------------- */
 
-/* Makes a commit of those files at the top of a plain folder that agents may see. */
+/* Makes a commit of those files beside the members of a plain folder that agents may see. */
 enum st_code st_composed_copy_files(struct st_git *g, const char *folder,
                                     char commit[ST_OBJECT_ID_SIZE]);
 

@@ -53,6 +53,24 @@ propose() {
     same "$(LC_ALL=C sort "$TOP/seen" | xargs)" ".claude/hooks/block-secrets Makefile"
 }
 
+@test "a plain folder with tests takes part in the check, without its credentials and packages" {
+    mkdir -p e2e/more e2e/node_modules diary
+    echo 'PASSWORD=correcthorse9; cmp lib/version api/needs' >e2e/more/password.sh
+    touch e2e/.env e2e/node_modules/a.js e2e/cart.json diary/today.md
+    land_in_both --check 'for t in */more/*.sh; do [ ! -e $t ] || sh $t || exit; done'
+    add_tasks 1
+    agent 'find e2e diary -type f >$TOP/seen; echo 2 >lib/version; [ $N = 1 ] || echo 2 >api/needs
+        mkdir -p e2e/__pycache__; touch e2e/__pycache__/a.pyc'
+    night 0
+    same "$(LC_ALL=C sort "$TOP/seen" | xargs)" "e2e/.gitignore e2e/__pycache__/a.pyc e2e/cart.json e2e/more/password.sh"
+    same "$(versions)" "2 2"
+
+    (cd e2e && seq 10000 | xargs touch)
+    add_tasks 1
+    try 2 run -- true
+    has "$stderr" "e2e/ has more than 10000 files"
+}
+
 @test "a link is copied as a link, unless it leaves the folder" {
     echo rules >CLAUDE.md
     ln -s CLAUDE.md AGENTS.md
