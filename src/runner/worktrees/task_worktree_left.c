@@ -326,10 +326,33 @@ static bool name_other_branches(struct own_tree *t, const struct tree_moves *mov
     return are_named;
 }
 
+/* A pushed tag may start a release, so those of a separate repository stay there. The copies of the user's tags are
+ * packed, so each file is a new one. */
+static bool name_tags(struct own_tree *t, const char *folder)
+{
+    struct st_pathname dir = st_path_in(t->path.text, "%s/.git/refs/tags", folder);
+    json_auto_t *tags = tree_names_in(dir.text);
+    bool are_named = true;
+    for (size_t i = 0; i < json_array_size(tags); i++) {
+        const char *tag = json_string_value(json_array_get(tags, i));
+        const char *more = st_is_directory(st_path_in(dir.text, "%s", tag).text) ? "/*" : "";
+        are_named &= task_tree_name_place(
+            t,
+            host_format(t->h, "task %s has made the tag %s%s, which your repository does not get",
+                        t->task, tag, more));
+    }
+    return are_named;
+}
+
 bool task_tree_name_left_work(struct own_tree *t, const char *handed_in)
 {
+    struct st_members members = {0};
+    bool are_named = task_tree_members(t, &members) || name_tags(t, ".");
+    ST_EACH_MEMBER (m, &members)
+        are_named &= name_tags(t, m->name);
+
     ST_AUTO(tree_moves_release) struct tree_moves moves = {0};
-    return task_tree_read_moves(t, &moves) && name_stashes(t, &moves) &&
+    return are_named && task_tree_read_moves(t, &moves) && name_stashes(t, &moves) &&
            name_commits(t, &moves, handed_in) && name_dropped_merges(t, &moves) &&
            name_other_branches(t, &moves);
 }

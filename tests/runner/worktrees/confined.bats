@@ -156,6 +156,16 @@ END
     same "$(git show "$(strata show 1 | grep -om1 'strata/left-1-[0-9a-f]*'):aside")" aside
 }
 
+@test "a tag that the agent has made is named, and stays out of the user's repository" {
+    git tag v1
+    add_tasks 1
+    agent 'touch work; git add work; git commit -qm work; git tag -am Release v2'
+    night 0
+    has "$stderr$(strata show 1)" "has made the tag v2"
+    hasnt "$(strata show 1)" "tag v1"
+    same "$(git tag)" v1
+}
+
 @test "the repository's hooks run, and a reviewer is confined too" {
     printf '#!/bin/sh\necho "hook in $STRATA_CONFINED" >>"$EFFECTS"\n' >.git/hooks/pre-commit
     chmod +x .git/hooks/pre-commit

@@ -154,6 +154,14 @@ has_conflicts() { # has_conflicts SECOND_ATTEMPT
     [ ! -e "$(kept_worktree 4)" ]
 }
 
+@test "a tag that the agent has made in a repository is named" {
+    land_in_both
+    add_tasks 1
+    agent 'echo new >lib/new; git -C lib tag v2'
+    night 0
+    has "$(strata show 1)" "has made the tag v2"
+}
+
 @test "an old commit that is checked out undoes nothing, and the next attempt is told" {
     echo fix >api/fix
     commit_in api Fix
