@@ -26,6 +26,7 @@ program_sources += files(
   'trial_client.c',
   'trial_command.c',
   'trial_target.c',
+  'trial_variables.c',
   'trial_worktree.c',
   'unused_worktrees.c',
   'worker_agent.c',

@@ -260,6 +260,8 @@ static void try_rules(struct trial *t, const struct trial_rules *rules)
         struct own_tree tree = tree_of(t, &rules->list[i]);
         t->rule = &rules->list[i];
         is_usable[i] = first < i ? is_usable[first] : trial_of_target(t, &tree);
+        if (is_usable[i])
+            trial_of_variables(t, &tree);
         task_tree_release(&tree);
     }
 

@@ -81,6 +81,10 @@ void trial_of_budget(struct trial *t);
 /* Sets tree->start. False: no work tree can be made from the target. */
 bool trial_of_target(struct trial *t, struct own_tree *tree);
 
+/* --- trial_variables.c ------------------------------------------------------------------------ */
+
+void trial_of_variables(struct trial *t, struct own_tree *tree);
+
 /* --- trial_worktree.c ----------------------------------------------------------------------------- */
 
 /* The set-up, the check and the hooks. */

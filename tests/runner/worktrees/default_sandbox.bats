@@ -67,6 +67,33 @@ setup() {
     try 0 run claude
 }
 
+@test "the preflight stops a run whose tests would skip without a hidden variable" {
+    export DATABASE_URL=postgres://ann:hush@db.invalid/shop STRIPE_API_KEY=hush
+    mkdir tests
+    echo 'echo $DATABASE_URL $DATABASE_URL' >db.sh
+    echo 'echo $STRIPE_API_KEY' >tests/pay.sh
+    git add -A && git commit -qm Tests
+    person 0 rules --confine-env 'MY_*'
+    try 2 run claude
+    has "$stderr" "DATABASE_URL (in db.sh), STRIPE_API_KEY (in tests/pay.sh)"
+    has "$stderr" "strata rules --confine-env 'MY_*' --confine-env DATABASE_URL --confine-env STRIPE_API_KEY\`"
+    hasnt "$stderr" hush
+    states_are ready
+
+    person 0 rules --confine-env DATABASE_URL --check 'unset STRIPE_API_KEY; test -n "$DATABASE_URL"'
+    try 0 run claude
+}
+
+@test "variables of the client, the session, CI, documents and deployments stop no run" {
+    export ANTHROPIC_API_KEY=hush DISPLAY=:0 GITHUB_TOKEN=hush SHOP_SECRET=hush
+    mkdir tests .github
+    echo 'echo $ANTHROPIC_API_KEY $DISPLAY $OTHER_SHOP_SECRET' >tests/chat.sh
+    echo 'echo $GITHUB_TOKEN' >release.sh
+    echo SHOP_SECRET | tee README.md .env.example >.github/ci.yml
+    git add -A && git commit -qm Tests
+    try 0 run claude
+}
+
 @test "a check that fails outside the sandbox too is left to the tasks" {
     person 0 rules --check 'test -e seen-1'
     try 0 run claude
