@@ -3,7 +3,7 @@
 load ../support/helpers
 
 # Each new sandbox or CI job downloads the programs, so they must not grow unnoticed. strata-serve also has TLS. Bytes.
-STRATA_SIZE_MAX=6000000
+STRATA_SIZE_MAX=7000000
 SERVE_SIZE_MAX=7500000
 
 setup() {

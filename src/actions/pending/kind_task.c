@@ -134,6 +134,15 @@ static void show_commit(const strata *s, struct found_case *c, const strata_task
     case_show(c, "branch", d->branch);
 }
 
+/* If the work has failed its check, the merge queue has recorded the failure. But it is that of the last job. */
+static void show_agent(strata *s, struct found_case *c)
+{
+    const char *agent = out_json_get(c->evidence, "agent");
+    bool is_queue = strcmp(agent, ST_LANDER_NAME) == 0;
+    json_auto_t *attempts = is_queue ? attempts_of_task(s, c->subject) : NULL;
+    case_show(c, "agent", is_queue ? out_json_get(attempt_last_work(attempts), "job") : agent);
+}
+
 /* A client prints events in JSON, which help nobody to decide. Its transcript has them in words. */
 static bool show_last_words(strata *s, struct found_case *c)
 {
@@ -163,7 +172,7 @@ int task_case_describe(strata *s, struct found_case *c)
         return code;
     (void)snprintf(attempts, sizeof attempts, "%" PRIu64, d.task.retries + 1);
     case_set(c, c->evidence, "task", out_json_task_details(&d));
-    case_show(c, "agent", out_json_get(c->evidence, "agent"));
+    show_agent(s, c);
     bool has_shown_output = false;
     if (failed)
         has_shown_output = show_reason(c, d.task.reason);

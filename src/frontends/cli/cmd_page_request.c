@@ -5,6 +5,9 @@
  *   {"commands": [["show", "12"], ...]}                          reads; they share one handle
  *   {"commands": [["cancel", "12"]], "key": KEY, "person": NAME} actions
  *
+ * With "records_edits": true, and before actions, the edits of files are recorded first. So they do not get the
+ * person's name.
+ *
  * Each command prints what it prints with --json, and then PAGE_ANSWER_END. The row of a command
  * says whether the page may run it. None of those runs a command from the request; `undo --land` starts
  * the merge queue, with the check that the operator has approved on this machine. Only `diff` and `undo`
@@ -133,6 +136,9 @@ static int cmd_page_request(struct cli *c)
     if (person != NULL && !has_page_key(c, json_string_value(json_object_get(request, "key"))))
         return cli_error(c, STRATA_DENIED, "start `strata serve` again",
                          "the dashboard's key is wrong");
+
+    if (person != NULL || json_is_true(json_object_get(request, "records_edits")))
+        (void)strata_files_update(c->s, 0, NULL);
     for (size_t i = 0; i < json_array_size(commands); i++)
         run_for_page(c, person, json_array_get(commands, i));
     /* After reads, main() must not record edited files: only the agent's own command knows the

@@ -43,7 +43,8 @@ enum MHD_Result serve_api_get(const struct serve_request *r)
     (void)MHD_get_connection_values(r->connection, MHD_GET_ARGUMENT_KIND, add_argument, words);
 
     ST_AUTO(st_buf_release) struct st_buf body = st_buf_new();
-    return serve_reply_json(r, serve_run(r->server, json_pack("[O]", words), false, &body), &body);
+    return serve_reply_json(r, serve_run(r->server, json_pack("[O]", words), SERVE_READS, &body),
+                            &body);
 }
 
 enum MHD_Result serve_api_read(const struct serve_request *r)
@@ -55,7 +56,7 @@ enum MHD_Result serve_api_read(const struct serve_request *r)
             r, MHD_HTTP_BAD_REQUEST, STRATA_USAGE,
             "the body must be a short JSON array of commands, each an array of words");
     st_buf_add_char(&body, '[');
-    (void)serve_run(r->server, json_incref(commands), false, &body);
+    (void)serve_run(r->server, json_incref(commands), SERVE_READS, &body);
     st_buf_add_char(&body, ']');
     return serve_reply_json(r, MHD_HTTP_OK, &body);
 }

@@ -71,7 +71,8 @@ static unsigned run_if_unchanged(const struct serve *server, const struct action
                                  struct st_buf *answer)
 {
     if (action->read != NULL) {
-        json_auto_t *present = serve_read(server, json_incref(action->read));
+        json_auto_t *present =
+            serve_read(server, json_incref(action->read), SERVE_READS_FOR_ACTION);
         if (present == NULL)
             return refuse(answer, MHD_HTTP_SERVICE_UNAVAILABLE, STRATA_UNAVAILABLE,
                           "the present state cannot be read, so nothing was done");
@@ -79,7 +80,7 @@ static unsigned run_if_unchanged(const struct serve *server, const struct action
             return refuse(answer, MHD_HTTP_CONFLICT, STRATA_CONFLICT,
                           "this has changed since you saw it, so nothing was done");
     }
-    return serve_run(server, json_pack("[O]", action->command), true, answer);
+    return serve_run(server, json_pack("[O]", action->command), SERVE_ACTS, answer);
 }
 
 static unsigned refuse_for_table(struct st_buf *answer)

@@ -35,10 +35,11 @@ static void add_event(struct event_stream *e, const char *name, const json_t *da
 /* Adds the entries after a cursor, and moves on. `after` NULL: only finds the timeline's end. */
 static bool add_entries(struct event_stream *e, const char *after)
 {
-    json_auto_t *page =
-        serve_read(e->server, after != NULL ? json_pack("[s,s,s,s+]", "log", "--all", "--limit=0",
-                                                        "--since=", after)
-                                            : json_pack("[s,s,s]", "log", "--all", "--limit=1"));
+    json_auto_t *page = serve_read(
+        e->server,
+        after != NULL ? json_pack("[s,s,s,s+]", "log", "--all", "--limit=0", "--since=", after)
+                      : json_pack("[s,s,s]", "log", "--all", "--limit=1"),
+        SERVE_READS);
     const json_t *entries = after != NULL ? json_object_get(page, "entries") : NULL;
     if (!json_is_string(json_object_get(page, "next")))
         return false;

@@ -157,7 +157,7 @@ static void add_cluster(struct st_buf *out, const json_t *cluster)
 
 enum MHD_Result serve_health(const struct serve_request *r)
 {
-    json_auto_t *health = serve_read(r->server, json_pack("[s]", "health"));
+    json_auto_t *health = serve_read(r->server, json_pack("[s]", "health"), SERVE_READS);
     if (health == NULL)
         return serve_refuse(r, MHD_HTTP_SERVICE_UNAVAILABLE, STRATA_UNAVAILABLE,
                             "this replica is not healthy; run `strata health` there");
@@ -166,9 +166,11 @@ enum MHD_Result serve_health(const struct serve_request *r)
 
 enum MHD_Result serve_metrics(const struct serve_request *r)
 {
-    json_auto_t *status = serve_read(r->server, json_pack("[s,s]", "status", STATS_OPTION));
-    json_auto_t *pending = serve_read(r->server, json_pack("[s,s]", "pending", "--limit=1"));
-    json_auto_t *agents = serve_read(r->server, json_pack("[s,s]", "agent", "list"));
+    json_auto_t *status =
+        serve_read(r->server, json_pack("[s,s]", "status", STATS_OPTION), SERVE_READS);
+    json_auto_t *pending =
+        serve_read(r->server, json_pack("[s,s]", "pending", "--limit=1"), SERVE_READS);
+    json_auto_t *agents = serve_read(r->server, json_pack("[s,s]", "agent", "list"), SERVE_READS);
     if (status == NULL || pending == NULL || agents == NULL)
         return serve_refuse(r, MHD_HTTP_SERVICE_UNAVAILABLE, STRATA_UNAVAILABLE,
                             "cannot read the workspace; run `strata doctor` there");

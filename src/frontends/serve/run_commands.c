@@ -103,13 +103,15 @@ static unsigned add_answer(struct st_str data, struct st_str messages, bool too_
     return MHD_HTTP_INTERNAL_SERVER_ERROR;
 }
 
-unsigned serve_run(const struct serve *server, json_t *commands, bool acts, struct st_buf *out)
+unsigned serve_run(const struct serve *server, json_t *commands, enum serve_purpose purpose,
+                   struct st_buf *out)
 {
+    bool acts = purpose == SERVE_ACTS;
     struct printed_streams printed = {st_buf_new(), st_buf_new(), false};
     size_t count = json_array_size(commands);
-    json_auto_t *request =
-        json_pack("{s:o,s:s*,s:s*}", "commands", commands, "person", acts ? server->person : NULL,
-                  "key", acts ? server->link.key : NULL);
+    json_auto_t *request = json_pack(
+        "{s:o,s:s*,s:s*,s:b}", "commands", commands, "person", acts ? server->person : NULL, "key",
+        acts ? server->link.key : NULL, "records_edits", purpose == SERVE_READS_FOR_ACTION);
     run_request(server, request, &printed);
     struct st_str data = st_buf_str(&printed.data), messages = st_buf_str(&printed.messages);
     unsigned status = MHD_HTTP_INTERNAL_SERVER_ERROR;
@@ -122,10 +124,10 @@ unsigned serve_run(const struct serve *server, json_t *commands, bool acts, stru
     return status;
 }
 
-json_t *serve_read(const struct serve *server, json_t *words)
+json_t *serve_read(const struct serve *server, json_t *words, enum serve_purpose purpose)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    if (serve_run(server, json_pack("[o]", words), false, &text) != MHD_HTTP_OK)
+    if (serve_run(server, json_pack("[o]", words), purpose, &text) != MHD_HTTP_OK)
         return NULL;
     json_auto_t *answer = json_loadb(text.p, text.n, JSON_ALLOW_NUL, NULL);
     return json_incref(json_object_get(answer, "data"));

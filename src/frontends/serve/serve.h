@@ -108,11 +108,18 @@ void serve_add_error(struct st_buf *out, int code, const char *message);
 
 /* --- run_commands.c --------------------------------------------------------------------------- */
 
+enum serve_purpose {
+    SERVE_READS,
+    SERVE_READS_FOR_ACTION, /* the action would record the edits of files, so this read has them too */
+    SERVE_ACTS,
+};
+
 /* Runs the commands, which it takes. Appends their answers with commas between them. Returns the
  * HTTP status that fits the last answer. */
-unsigned serve_run(const struct serve *server, json_t *commands, bool acts, struct st_buf *out);
+unsigned serve_run(const struct serve *server, json_t *commands, enum serve_purpose purpose,
+                   struct st_buf *out);
 /* The data of one read, or NULL if it fails. Takes the words. */
-json_t *serve_read(const struct serve *server, json_t *words);
+json_t *serve_read(const struct serve *server, json_t *words, enum serve_purpose purpose);
 
 /* --- api.c, api_run.c, metrics.c, event_stream.c, state_changes.c ----------------------------- */
 

@@ -1,8 +1,12 @@
 // Actions beside other writers, repeated actions, and undoing them.
 
 import assert from 'node:assert/strict';
-import { conflict, doubt, failed, review } from './cases.js';
+import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { conflict, doubt, failed, review, track } from './cases.js';
+import { RUN, shop } from './run_story.js';
 import { click, page, press, scene, sees, view } from './scene.js';
+import { eventually } from './world.js';
 
 const field = name => page.locator('dialog').getByLabel(name, { exact: true });
 const open = (w, hash) => page.goto(`${w.origin}/#${hash}`);
@@ -56,6 +60,52 @@ export function forms() {
   });
 }
 
+export function unseenWork() {
+  scene('a restore is refused if an editor has saved meanwhile, and that save is not the operator’s', async w => {
+    track(w, 'a.md', 'one\n');
+    w.edit('bob', 'a.md', 'one\ntwo\n');
+    await open(w, 'file=a.md&show=history');
+    await clickTooLate('Restore this version', () => appendFileSync(join(w.dir, 'a.md'), 'unseen\n'));
+    await sees('.change:first-child', /unseen/);
+    assert.equal(w.text('a.md'), 'one\ntwo\nunseen\n');
+    assert.doesNotMatch(w.attempt('ann', 'log', 'a.md').stdout, /by pat/);
+  });
+
+  scene('a deletion against an edit shows the last edit, and a further one stops the answer', async w => {
+    mkdirSync(join(w.dir, 'notes'));
+    writeFileSync(join(w.dir, 'notes/a.md'), 'one\n');
+    writeFileSync(join(w.dir, 'notes/other.md'), 'other\n');
+    w.read('track', 'notes');
+    const merge = w.elsewhere(() => {
+      mkdirSync(join(w.dir, 'notes'));
+      w.read('track', 'notes');
+      w.edit('theo', 'notes/a.md', 'one\ntwo\n');
+    });
+    rmSync(join(w.dir, 'notes/a.md'));
+    await eventually(() => assert.ok(w.read('status') && w.read('track', '--shared').files[0].deleted));
+    merge();
+    await sees('article .change', 'two');
+    await clickTooLate('Delete it everywhere', () => appendFileSync(join(w.dir, 'notes/a.md'), 'three\n'));
+    assert.equal(w.text('notes/a.md'), 'one\ntwo\nthree\n');
+  });
+
+  scene(
+    'an undo names a dependent task that has landed since its preview, and asks again',
+    async w => {
+      const land = (...words) => (w.add(...words), w.attempt('crew', ...RUN));
+      land('base');
+      land('second', '--after', '1');
+      await open(w, 'task=1');
+      await click('#undo button', 'Undo…');
+      await page.getByLabel('Undo those landed tasks too').check();
+      land('third', '--after', '1');
+      await sees('#undo', 'third');
+      assert.equal(await page.getByLabel('Undo those landed tasks too').isChecked(), false);
+    },
+    shop,
+  );
+}
+
 export function repeats() {
   scene('a lost reply and a double click cause nothing twice', async w => {
     await open(w, 'add');
@@ -91,15 +141,18 @@ export function undoing() {
     const rule = w.add('brief', '--every', '0 7 * * *');
     const held = w.add('held');
     w.read('update', held, '--state', 'blocked');
-    for (const [id, label] of [
+    const steps = [
       [review(w, 'reviewed'), 'Accept'],
       [failed(w, 'retried'), 'Try again'],
       [failed(w, 'dropped'), 'Cancel the task'],
       [held, /Cancel/],
       [rule, 'Pause the rule'],
       [rule, 'Cancel the task'],
-    ]) {
+    ];
+    await sees('nav a', 'Overview 4');
+    for (const [id, label] of steps) {
       await open(w, `task=${id}`);
+      await sees('dialog .kind', `#${id} `);
       await press(label);
       await sees('dialog .outcome', 'Done');
       assert.equal(await undoButtons(), 0, `${id} ${label}`);
@@ -109,7 +162,9 @@ export function undoing() {
 
 export function deadEnds() {
   scene('facts: set, change, remove, members, and a conflict', async w => {
+    w.read('count', 'builds', '+3');
     await view('Facts');
+    await sees('#facts', /Counters.*builds 3/);
     await click('a', 'Set a fact');
     for (const [name, value] of Object.entries({ Entity: 'api', Attribute: 'port', Value: '-1' }))
       await page.locator('dialog').getByLabel(name).fill(value);
@@ -121,14 +176,14 @@ export function deadEnds() {
     await press('Remove the value');
     assert.equal(w.attempt('ann', 'fact', 'get', 'api', 'port').status, 1);
 
-    w.read('fact', 'add', 'api', 'tags', 'old');
+    w.read('fact', 'add', 'api', 'tags', 'old', '--link');
     await open(w, 'fact=api&attribute=tags');
     await field('New member').fill('new');
     await press('Add');
     await press('Remove old');
     assert.deepEqual(
-      w.read('fact', 'get', 'api', 'tags').items.map(item => item.value),
-      ['new'],
+      w.read('fact', 'get', 'api', 'tags').items.map(item => [item.value, item.link]),
+      [['new', true]],
     );
 
     conflict(w, 'api', 'host', 'here', 'there');
@@ -161,7 +216,7 @@ export function deadEnds() {
     await click('.case-row', 'refund-7');
     await page.fill('article textarea', 'not listed');
     await press(/It did not$/);
-    await sees('.outcome', 'Done');
+    await sees('.outcome', /Done.*strata op again refund-7/);
     const { y, height } = await page.locator('.outcome:not(:empty)').boundingBox();
     assert.ok(y >= 0 && y + height <= 500, `${y} + ${height}`);
     await click('.outcome button', 'Dismiss');

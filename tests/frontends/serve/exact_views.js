@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { overlap, track } from './cases.js';
-import { afterMixedRun, shop } from './run_story.js';
-import { click, page, scene, sees, view } from './scene.js';
+import { afterMixedRun, RUN, shop } from './run_story.js';
+import { click, page, press, scene, sees, view } from './scene.js';
 import { eventually, World } from './world.js';
 
 const open = (w, hash) => page.goto(`${w.origin}/#${hash}`);
@@ -41,6 +41,24 @@ export function texts() {
       table.map(row => row[2]),
     );
   });
+
+  scene('the editor of a conflict in JSON begins with a valid value', async w => {
+    track(w, 'a.json', '{\n  "host": "old"\n}\n');
+    overlap(w, 'a.json', 'old', 'here', 'there');
+    await press('Save this text');
+    assert.match(JSON.parse(w.text('a.json')).host, /^t?here$/);
+  });
+
+  scene(
+    'a task that has failed its check names its job, and not the merge queue',
+    async w => {
+      w.type('strata rules --check "test ! -e 1.txt"');
+      w.add('build');
+      w.attempt('crew', ...RUN);
+      await sees('article .details', /Agent.*job-1/);
+    },
+    shop,
+  );
 
   scene(
     'a diff is read again after a retry',
@@ -91,6 +109,19 @@ export function texts() {
 }
 
 export function order() {
+  scene('the history of a merged file is in the order of its times, with the current text on top', async w => {
+    track(w, 'a.md', '1\n2\n3\n4\n5\n');
+    const arrive = w.elsewhere(() => {
+      track(w, 'a.md', '1\n2\n3\n4\n5\n');
+      w.edit('theo', 'a.md', 'early\n2\n3\n4\n5\n');
+    });
+    w.edit('finn', 'a.md', '1\n2\n3\n4\nlate\n');
+    arrive();
+    await open(w, 'file=a.md&show=history');
+    await sees('.change:nth-child(2)', 'early');
+    await sees('.change:first-child', /Current.*late/);
+  });
+
   scene(
     'what an offline machine sends takes its place by time [preload]',
     async w => {

@@ -113,12 +113,19 @@ export async function act(action) {
 export const isBusy = () => sending || guarded.hash === location.hash || health.error !== undefined;
 
 /**
- * A button with its command. It is a form, so Enter in its input presses it.
- * @param {View} label @param {Action} action
- * @param {{input?: View, id?: string, allowed?: () => boolean, disabled?: boolean, warning?: View, waits?: boolean}} options
- *   With `waits`, its warning is not known yet.
+ * @typedef {object} ButtonOptions
+ * @property {View} [input]
+ * @property {string} [id]
+ * @property {string} [key] In a list that changes, it keeps the button with its subject.
+ * @property {() => boolean} [allowed]
+ * @property {boolean} [disabled]
+ * @property {View} [warning]
+ * @property {boolean} [waits] Its warning is not known yet.
  */
-export function button(label, action, { input, id, allowed, disabled, warning, waits } = {}) {
+
+/** A button with its command. It is a form, so Enter in its input presses it.
+ * @param {View} label @param {Action} action @param {ButtonOptions} options */
+export function button(label, action, { input, id, key, allowed, disabled, warning, waits } = {}) {
   const isOff = disabled || waits || action.seen === undefined || isBusy();
   /** @param {Event} event */
   function onsubmit(event) {
@@ -127,7 +134,7 @@ export function button(label, action, { input, id, allowed, disabled, warning, w
   }
   return h(
     'form.action',
-    { id, onsubmit },
+    { id, key, onsubmit },
     warning && h('p.warning.you', {}, warning),
     h('div.choice', {}, h('button.answer', { 'aria-disabled': isOff }, label), input),
     command(action.words),

@@ -102,6 +102,9 @@ function sides(one, items, options) {
 function firstText(one, items) {
   const { original } = one.evidence;
   const values = inOrder(items).flatMap(item => (isMerged(item) ? [] : (item.value ?? [])));
+
+  // A key has one value, so all versions together would be no valid text.
+  if (/\.(json|ya?ml)$/i.test(one.subject)) return items.find(item => item.shown)?.value ?? values[0] ?? '';
   if (original && canCompare([original, ...values])) return mergeLines(original, values).join('\n');
 
   // Without the original, a line that one version lacks may be new or replaced. So it stays.

@@ -2,6 +2,7 @@
 
 import { server } from './connection.js';
 import { h } from './dom.js';
+import { changeCard } from './file_changes.js';
 import {
   author,
   block,
@@ -87,6 +88,14 @@ function operation(one, output) {
 export const shownDetails = rows =>
   details(rows.map(row => [capital(row.label), PROSE.includes(row.label) ? prose(row.text) : block(row.text)]));
 
+/** One of the answers deletes the file, so the operator has to see its last edit.
+ * @param {string} file */
+function lastEdit(file) {
+  const [change] = read('log --patch', ['--limit=1', '--', file]).data?.changes ?? [];
+  const link = h('a.link.file-name', { href: href({ file }) }, text(file));
+  return change && h('ol.changes', {}, changeCard(change, link));
+}
+
 /** @param {Case} one */
 export function evidence(one) {
   const { items, output, shown } = one.evidence;
@@ -100,6 +109,7 @@ export function evidence(one) {
     hasTranscript
       ? h('a.link', { href: href({ task: one.subject, transcript: '' }) }, 'The transcript')
       : terminal('', output),
+    one.evidence.problem === 'returned' && lastEdit(one.subject),
     one.evidence.task && h('a.link', { href: href({ task: one.subject }) }, 'The task and its history'),
   ];
 }

@@ -27,7 +27,10 @@ function write({ entity, attribute, seen }, kind, { value, link } = {}) {
 function valueForm(subject, item) {
   const name = `fact ${subject.entity}\n${subject.attribute}`;
   const form = editForm(name, { value: item?.value ?? '' });
-  const save = { ...write(subject, 'set', { ...item, value: form.typed.value }), done: () => discardForm(name) };
+  const save = {
+    ...write(subject, 'set', { ...item, value: form.typed.value ?? form.saved.value }),
+    done: () => discardForm(name),
+  };
   const disabled = changedFields(form).length === 0 || disputedFields(form).length > 0;
   return [
     field('Value', h('textarea', { ...editedInput(form, 'value'), required: true })),
@@ -41,10 +44,11 @@ function valueForm(subject, item) {
 function membersForm(subject, members) {
   const name = `member ${subject.entity}\n${subject.attribute}`;
   const form = draft(name);
-  const add = { ...write(subject, 'add', { value: form.value || 'VALUE' }), done: () => discard(name) };
+  const link = members.every(item => item.link);
+  const add = { ...write(subject, 'add', { value: form.value || 'VALUE', link }), done: () => discard(name) };
   const input = h('input', { ...bound(form, 'value'), 'aria-label': 'New member', required: true });
   return [
-    members.map(item => button(h('span', {}, 'Remove ', text(item.value ?? '', 80)), write(subject, 'remove', item))),
+    members.map(item => button(h('span', {}, 'Remove ', text(item.value ?? '', 80)), write(subject, 'remove', item), { key: item.value ?? '' })),
     button('Add', add, { input }),
   ];
 }

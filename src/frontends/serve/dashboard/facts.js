@@ -2,8 +2,8 @@
 
 import { h } from './dom.js';
 import { bound, search } from './fields.js';
-import { remembered } from './filters.js';
-import { failure, href, more, section, text, time, who } from './parts.js';
+import { matcher, remembered } from './filters.js';
+import { failure, group, href, more, section, text, time, who } from './parts.js';
 import { read, update } from './store.js';
 
 const filter = remembered('facts', { words: '' });
@@ -34,6 +34,16 @@ function row(fact) {
   );
 }
 
+/** @param {string} words */
+function counters(words) {
+  const fits = matcher(words);
+  const found = Object.entries(read('count').data?.counters ?? {}).filter(([name]) => fits(name));
+  const rows = found.map(([name, total]) =>
+    h('p', { key: name }, h('b', {}, text(name)), ' ', total.toLocaleString('en')),
+  );
+  return rows.length > 0 && [group('Counters', rows.length), rows];
+}
+
 export function factsSection() {
   const words = filter.words.trim();
   const limit = `--limit=${lengths.facts}`;
@@ -49,9 +59,10 @@ export function factsSection() {
       h(
         'p.soft',
         {},
-        words ? 'Nothing has these words.' : ['No facts yet. Try ', h('code', {}, 'strata fact set api port 9090')],
+        words ? 'No fact has these words.' : ['No facts yet. Try ', h('code', {}, 'strata fact set api port 9090')],
       ),
     data?.more && more('More', () => update(lengths, { facts: lengths.facts * 3 })),
     found?.length !== all?.length && more('Show Strata’s own facts', () => update(shows, { internal: true })),
+    counters(words),
   );
 }

@@ -97,7 +97,8 @@ export const changeCard = (change, title, tools) =>
         change.authors.map((one, index) => [index > 0 && ', ', author(one)]),
       ),
       h('span.soft', {}, time(change.time)),
-      change.concurrent && h('span.you', { title: 'Its author had not received an edit below' }, 'concurrent'),
+      change.concurrent &&
+        h('span.you', { title: 'Its author had not received an edit of another machine' }, 'concurrent'),
       h('span.soft.end', {}, `+${change.added} −${change.removed}`),
       tools,
     ),

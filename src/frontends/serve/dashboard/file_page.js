@@ -128,13 +128,15 @@ const restoreButton = (file, at) =>
   });
 
 /** @param {SharedFile} one */
-function versions({ file, deleted, untracked }) {
+function versions({ file, deleted, untracked, conflicts }) {
   const { data, error } = read('log --patch', [`--limit=${state.versions}`, '--', file], `versions ${file}`);
+  // A version has all changes up to its time, wherever they were made.
+  const newestFirst = data?.changes.toSorted((a, b) => b.time.localeCompare(a.time));
 
   /** @param {FileChange} change @param {number} index */
   function tools(change, index) {
     if (untracked || change.change === 'deleted') return null;
-    if (index === 0 && !deleted && !change.concurrent) return h('b.soft', {}, 'Current');
+    if (index === 0 && !deleted && !(change.concurrent && conflicts)) return h('b.soft', {}, 'Current');
     return [h('a.link', { href: href({ file, at: change.time }) }, 'View'), restoreButton(file, change.time)];
   }
 
@@ -143,7 +145,7 @@ function versions({ file, deleted, untracked }) {
     h(
       'ol.changes',
       {},
-      data?.changes.map((change, index) => changeCard(change, null, tools(change, index))),
+      newestFirst?.map((change, index) => changeCard(change, null, tools(change, index))),
     ),
     data?.more && more('Earlier', () => update(state, { versions: state.versions * 2 })),
   ];

@@ -14,8 +14,11 @@ export const seenTask = (id, data) => ({ read: ['show', '--', String(id)], data 
 export const seenState = task => seenTask(task.seq, pick(task, ['state', 'holder']));
 
 /** An item may gain files or conflicts under the same id, and an answer would cover them too.
- * @param {Case} one @returns {Seen} */
+ * @param {Case} one @returns {Seen | undefined} */
 export function seenCase(one, isForFile = false) {
+  // Its answers have its id, but that stays the same after a further edit.
+  if (one.evidence.problem === 'returned') return seenPath(one.subject);
+
   const whole_file = isForFile ? { count: one.whole_file?.count } : undefined;
   const evidence = pick(one.evidence, ['exact_id', 'files', 'paths']);
   return { read: ['pending', '--', one.id], data: { case: { evidence, whole_file } } };

@@ -7,6 +7,7 @@ import { bound, discard, draft, field } from './fields.js';
 import { failure, group, taskLink } from './parts.js';
 import { seenTask } from './seen.js';
 import { update } from './store.js';
+import { status } from './workspace.js';
 
 /** @type {[keyof UndoPlan, string][]} */
 const LISTS = [
@@ -17,14 +18,37 @@ const LISTS = [
   ['under_way', 'Started on top of its code, and continuing unless you cancel them'],
 ];
 
-const state = { task: '', plan: /** @type {Reply<UndoPlan>} */ ({}), withDependents: false, lands: false };
+const state = {
+  task: '',
+  plan: /** @type {Reply<UndoPlan>} */ ({}),
+  /** How many tasks were done when the plan was asked for. Any that is done later may depend on this one. */
+  doneCount: 0,
+  isPlanning: false,
+  withDependents: false,
+  lands: false,
+};
 
 export const forgetUndo = () => Object.assign(state, { task: '' });
 
+const doneCount = () => status().data?.tasks.done ?? 0;
+
+/** @param {Reply<UndoPlan>} plan */
+const concerned = ({ data }) => String([data?.sharing, data?.dependents].flatMap(tasks => tasks?.map(one => one.seq)));
+
+/** If other landed tasks are concerned than before, the operator has to agree again.
+ * @param {string} task */
+async function readPlan(task) {
+  const asked = doneCount();
+  state.isPlanning = true;
+  const plan = await post('api/run', ['undo', task, '--dry-run']);
+  const withDependents = state.withDependents && concerned(plan) === concerned(state.plan);
+  update(state, { plan, doneCount: asked, isPlanning: false, withDependents });
+}
+
 /** @param {string} task */
-async function plan(task) {
-  const reply = await post('api/run', ['undo', task, '--dry-run']);
-  update(state, { task, plan: reply, withDependents: false });
+async function begin(task) {
+  Object.assign(state, { task, plan: {}, withDependents: false });
+  await readPlan(task);
   find('#undo textarea')?.focus();
 }
 
@@ -38,7 +62,9 @@ function dependentsOption(hasDependents) {
 /** @param {WholeTask} task @param {UndoPlan} lists */
 function questions(task, lists) {
   const id = String(task.seq);
-  const seen = seenTask(id, { state: task.state, change: { ranges: task.change?.ranges } });
+  const seen = state.withDependents
+    ? { read: ['status'], data: { tasks: { done: state.doneCount } } }
+    : seenTask(id, { state: task.state, change: { ranges: task.change?.ranges } });
   const form = draft(`undo ${id}`);
   const hasDependents = lists.dependents.length + lists.sharing.length > 0;
   const options = [...dependentsOption(hasDependents), ...(form.comment ? ['--comment', { text: form.comment }] : [])];
@@ -74,7 +100,9 @@ export function undoForm(task) {
   if (!task.change?.landed) return null;
 
   const id = String(task.seq);
+  if (state.task === id && state.doneCount !== doneCount() && !state.isPlanning) readPlan(id);
+
   const { data, error } = state.task === id ? state.plan : {};
-  const start = h('button.button', { 'data-key': 'u', onclick: () => plan(id) }, 'Undo…', h('kbd', {}, 'u'));
+  const start = h('button.button', { 'data-key': 'u', onclick: () => begin(id) }, 'Undo…', h('kbd', {}, 'u'));
   return h('div.decide', { id: 'undo' }, data ? questions(task, data) : h('div.holds', {}, start), failure(error));
 }

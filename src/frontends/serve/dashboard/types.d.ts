@@ -467,6 +467,7 @@ interface Reads {
   'op list': Operation[];
   'op show': Operation;
   'log --all': { entries: Entry[]; more: boolean; next: string };
+  count: { counters: Record<string, number> };
   'fact get': Fact;
   'fact list': { facts: Fact[]; more: boolean };
   search: { matches: Fact[]; more: boolean };
