@@ -28,12 +28,27 @@ static bool report_head(const char *text, char word[16], uint64_t *token,
     return sscanf(text, "%15[a-z] %" SCNu64 " %64[A-Za-z0-9._-]", word, token, agent) >= 2;
 }
 
-/* The stored report of a task, lent; "" if there is none. Within a read. */
+/* The latest report that no removal has seen, lent; its value is "" if there is none. Within a read. */
+static int read_report(strata *s, const char *entity, struct st_item *out)
+{
+    struct st_str shown;
+    struct st_attribute a;
+    enum st_code code = st_task_shown(s, entity, "reported", &shown, &a);
+    *out = (struct st_item){.value = ST_STR("")};
+    for (size_t i = 0; code == ST_OK && i < a.count; i++) {
+        bool is_later = out->value.n == 0 || st_item_compare_shown(&a.items[i], out, false) > 0;
+        if (a.items[i].kind == ST_ITEM_VALUE && is_later)
+            *out = a.items[i];
+    }
+    return st_task_code(s, code);
+}
+
 static int reported(strata *s, const char *entity, struct st_str *out)
 {
-    struct st_attribute a;
-    enum st_code code = st_task_shown(s, entity, "reported", out, &a);
-    return st_task_code(s, code);
+    struct st_item report;
+    int code = read_report(s, entity, &report);
+    *out = report.value;
+    return code;
 }
 
 bool st_task_is_reported(const strata_task *t)
@@ -127,6 +142,28 @@ int st_task_report(strata *s, const struct st_claim_end *end)
     struct st_record r = st_task_record(s, &op, 1);
     code = st_lib_append(s, &r, check_report, &x, 0);
     return code == STRATA_EXISTS ? STRATA_OK : code;
+}
+
+/* Another replica may be sending its own report. And one with a token ends an agent's work. */
+static int check_withdrawal(strata *s, void *entity)
+{
+    struct st_item report;
+    int code = read_report(s, entity, &report);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_str rest = report.value;
+    (void)st_take_until(&rest, ' ');
+    bool has_token = !st_text_starts(rest, "0 ");
+    bool is_own = report.dot.writer.replica == s->log.identity.replica;
+    return is_own && !has_token ? STRATA_OK : STRATA_CONFLICT;
+}
+
+int st_task_report_withdraw(strata *s, const char *entity)
+{
+    struct st_op op = st_task_op(ST_OP_UNSET, entity, "reported", st_str_of(NULL));
+    struct st_record r = st_task_record(s, &op, 1);
+    return st_lib_append(s, &r, check_withdrawal, (void *)entity, 0);
 }
 
 /* --- deciding --------------------------------------------------------------------------------- */
@@ -310,13 +347,12 @@ static int refuse_if_cancelled(strata *s, const char *entity)
 /* In a cluster, a report is left to its machine for a while. Within a read. */
 static bool is_for_another(strata *s, const char *entity)
 {
-    struct st_str v;
-    struct st_attribute a;
-    if (!strata_ledger_is_shared(s) || st_task_shown(s, entity, "reported", &v, &a) != ST_OK ||
-        v.n == 0)
+    struct st_item report;
+    if (!strata_ledger_is_shared(s) || read_report(s, entity, &report) != STRATA_OK ||
+        report.value.n == 0)
         return false;
-    return a.items[a.shown].dot.writer.replica != s->log.identity.replica &&
-           s->log.env->wall_ms(s->log.env->ctx) < a.items[a.shown].time.ms + ST_RECORDS_OVERDUE_MS;
+    return report.dot.writer.replica != s->log.identity.replica &&
+           s->log.env->wall_ms(s->log.env->ctx) < report.time.ms + ST_RECORDS_OVERDUE_MS;
 }
 
 int st_report_decision_read(strata *s, const char *entity, struct st_arena *arena,

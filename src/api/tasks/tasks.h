@@ -111,6 +111,9 @@ int st_task_accepted(strata *s);
 int st_task_report(strata *s, const struct st_claim_end *end);
 /* Refuses, without a write, an end that st_task_report() would refuse. */
 int st_task_may_report(strata *s, const struct st_claim_end *end);
+/* Takes back a report that this replica has made without a claim. STRATA_CONFLICT, without a message: it is
+ * another one. The caller holds the lock of the reports. */
+int st_task_report_withdraw(strata *s, const char *entity);
 /* Submits the reports of other copies to the ledger. If another copy decides, does nothing. */
 int st_task_reports_decide(strata *s);
 bool st_task_reports_wait(strata *s);

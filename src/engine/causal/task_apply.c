@@ -247,6 +247,17 @@ bool st_task_state_better(const struct st_item *a, const struct st_item *b)
     return st_item_compare_shown(a, b, false) > 0;
 }
 
+static bool is_better(enum st_field_id field, const struct st_item *a, const struct st_item *b)
+{
+    if (field == ST_TASK_FIELD_STATE)
+        return st_task_state_better(a, b);
+
+    /* A removal ends only the reports that it has seen. So a concurrent report still waits. */
+    if (field == ST_TASK_FIELD_REPORTED && a->kind != b->kind)
+        return a->kind == ST_ITEM_VALUE;
+    return st_item_compare_shown(a, b, false) > 0;
+}
+
 /* If the field has changed, gives its winning value, or "". The value belongs to the work. */
 static bool changed(struct st_work *w, const struct st_task_site *site, enum st_field_id field,
                     struct st_str *value)
@@ -257,8 +268,7 @@ static bool changed(struct st_work *w, const struct st_task_site *site, enum st_
         st_register_load(w, site->entity, st_str_of(st_task_fields[field].name)).items;
     const struct st_item *best = items.n > 0 ? &items.p[0] : NULL;
     for (size_t i = 1; i < items.n; i++)
-        if (field == ST_TASK_FIELD_STATE ? st_task_state_better(&items.p[i], best)
-                                         : st_item_compare_shown(&items.p[i], best, false) > 0)
+        if (is_better(field, &items.p[i], best))
             best = &items.p[i];
     *value = best != NULL && best->kind == ST_ITEM_VALUE ? best->value : ST_STR("");
     return true;

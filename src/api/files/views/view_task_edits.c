@@ -25,6 +25,7 @@ struct task_edits {
     const char *path;
     const struct st_file_ops *ops;
     size_t refused;
+    bool has_reports_lock;
     struct st_map refused_tasks; /* the entities of the lines that are left out */
 };
 
@@ -291,6 +292,22 @@ static int tick(struct task_edits *w, const strata_task_end *end)
                        end->id);
 }
 
+/* Whoever has the lock is sending the outcome. Then the edit stays in the file, and the next update reopens the task. */
+static int withdraw_outcome(struct task_edits *w, const char *entity)
+{
+    if (!w->has_reports_lock)
+        return st_lib_fail(w->s, ST_TIMEOUT,
+                           "the edit waits until the outcome of task %s has been sent", entity + 1);
+
+    int code = st_task_report_withdraw(w->s, entity);
+    if (code != STRATA_CONFLICT)
+        return code;
+    return st_lib_fail(w->s, ST_CONFLICT,
+                       "not reopened, because its outcome is on its way to the ledger; run "
+                       "`strata sync`, and then `strata reopen %s`",
+                       entity + 1);
+}
+
 static int set_state(struct task_edits *w, const struct st_wish *x)
 {
     enum st_task_state state = st_task_state_of(x->value);
@@ -304,14 +321,9 @@ static int set_state(struct task_edits *w, const struct st_wish *x)
     if (st_task_finished(state))
         return strata_task_finish(w->s, &end, NULL);
 
-    /* Another replica may be sending that outcome, so it cannot be withdrawn. */
-    if (st_task_waits_for_remote(w->s, id))
-        return st_lib_fail(w->s, ST_CONFLICT,
-                           "not reopened, because its outcome is on its way to the ledger; run "
-                           "`strata sync`, and then `strata reopen %s`",
-                           id);
-
-    int code = strata_task_reopen(w->s, id, NULL);
+    int code = st_task_waits_for_remote(w->s, id) ? withdraw_outcome(w, x->entity.p) : STRATA_OK;
+    if (code == STRATA_OK)
+        code = strata_task_reopen(w->s, id, NULL);
     return code == STRATA_OK && state == ST_TASK_HELD ? update_state(w->s, id, word, NULL) : code;
 }
 
@@ -351,7 +363,8 @@ static int grant_wishes(struct task_edits *w)
     strata *s = w->s;
     st_fd_close(&s->marks_fd); /* each agent has its own read marks */
     struct st_acting acting = st_act_as(s, s->files->agent);
-    ST_AUTO(st_fd_close) __attribute__((unused)) int lock = st_task_reports_lock(s, LOCK_WAIT_MS);
+    ST_AUTO(st_fd_close) int lock = st_task_reports_lock(s, LOCK_WAIT_MS);
+    w->has_reports_lock = lock >= 0;
     s->stays_local = true; /* any command or hook may find the edit */
     int code = carry_out(w);
     s->stays_local = false;

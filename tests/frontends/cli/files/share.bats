@@ -1002,17 +1002,48 @@ pull_from_web() { # pull_from_web FOLDER SCRIPT
     hasnt "$stderr" "not sent"
 }
 
-@test "unticking a line whose tick waits for the remote is refused aloud" {
+# Then only the test's commands use the remote.
+stop_background() {
+    end_clones
+    mkdir -p {a,b}/.git/strata/strong/git/background.lock
+}
+
+@test "unticking a line takes back a tick that waits for the remote, or that is being sent" {
     put a/QUEUE.md '- [ ] water the plants'
     create
+    join
+    stop_background
+    for sender in env 'flock a/.git/strata/strong/git/reports.lock'; do
+        mv hub away
+        sed -i 's/- \[ \]/- [x]/' a/QUEUE.md
+        try 0 -C a list
+        has "$(cat a/QUEUE.md)" "done?"
+        sed -i 's/- \[x\]/- [ ]/' a/QUEUE.md
+        $sender "$STRATA" -C a list
+        mv away hub
+        syncs a a b
+        same "$(cat {a,b}/QUEUE.md | grep -c '^- . . .seq:1. water')" 2
+        hasnt "$(cat {a,b}/QUEUE.md)" "[x]"
+    done
+}
+
+@test "two machines end one task at the same time: equal ticks ask nothing, and another outcome is not lost" {
+    put a/QUEUE.md '- [ ] water the plants' '- [ ] feed the cat'
+    create
+    join
+    stop_background
+    mv hub away
     sed -i 's/- \[ \]/- [x]/' a/QUEUE.md
+    sed -i '/water/s/- \[ \]/- [x]/' b/QUEUE.md
     try 0 -C a list
-    sed -i 's/- \[x\]/- [ ]/' a/QUEUE.md
-    try 0 -C a list
-    has "$stderr" "not reopened"
-    syncs a
-    try 0 -C a reopen 1
-    has "$(cat a/QUEUE.md)" "- [ ] [seq:1]"
+    try 0 -C b list
+    try 0 -C b fail 2 --reason 'no food' --agent bob
+    mv away hub
+    syncs a b a b a
+    same "$(grep -c '^- .x. ' b/QUEUE.md)" 2
+    try 0 -C a pending --json
+    json '.data.pending == [] and (.data.cases | length) == 1'
+    has "$output" "no food"
 }
 
 @test "joining names a held file, and allowing it later replaces the template" {
