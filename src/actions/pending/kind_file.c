@@ -158,10 +158,12 @@ static const struct file_wording hold_wordings[] = {
     {"archive",
      "a new archive, which may contain private files, so it is not shared",
      "The file stays on this machine. To keep later archives local too, add a pattern such as "
-     "`*.zip` to .gitignore.",
+     "`*.zip` to .gitignore. `--allow-secret DIR/` shares all archives below DIR/, also later "
+     "ones.",
      false,
      {{"untrack", "Keep the file local", "untrack", NULL},
-      {"allow", "Share the archives of this folder, also later ones", "track", "--allow-secret"}}},
+      {"allow", "Share it, and later ones that differ only in their numbers", "track",
+       "--allow-secret"}}},
 };
 
 /* ST_PROBLEM_GUESSED has two more causes, which concern an outdated save. */

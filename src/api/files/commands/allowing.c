@@ -57,7 +57,7 @@ int st_secret_allow(strata *s, const char *given)
         count++;
     }
 
-    /* The answer may have allowed the folder of other archives. One that stays on hold has its item. */
+    /* The answer may cover other archives. One that stays on hold has its item. */
     for (size_t i = 0; code == STRATA_OK && count > 0 && i < r->count; i++)
         if (r->list[i].refusal == ST_REFUSAL_ARCHIVE)
             (void)st_document_update(s, &r->list[i], ST_VIEW_DIRTY);

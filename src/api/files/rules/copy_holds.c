@@ -1,7 +1,7 @@
 /*
  * copy_holds.c - puts a save on hold if it is a private file under another name, a copy of one, or a new archive.
  *
- * The screen cannot read an archive, so the operator allows the archives of each folder. Even there, an archive is
+ * The screen cannot read an archive, so the operator allows each series of archives, or a folder. Even then, an archive is
  * held if it is named after a private file. A text that is shared already is never held.
  */
 #include "api/files/rules/copy_holds.h"
@@ -121,22 +121,38 @@ static struct st_pathname folder_of(const char *path)
     return st_path_in(".", "%.*s", (int)(strlen(path) - st_name_of_path(path).n), path);
 }
 
-/* It has a folder on each line, with "**" if its subfolders count. So an answer outlasts the archives. */
+/* Rotated logs, dated exports and releases differ only in their numbers. So their series is "./PATH", with "#" for
+ * each number in the name. */
+static struct st_pathname series_of(const char *path)
+{
+    struct st_pathname series = folder_of(path);
+    size_t size = strlen(series.text);
+    for (const char *at = st_name_of_path(path).p; *at != '\0' && size + 1 < sizeof series.text;) {
+        size_t digit_count = strspn(at, "0123456789");
+        series.text[size++] = digit_count > 0 ? '#' : *at;
+        at += digit_count > 0 ? digit_count : 1;
+    }
+    series.text[size] = '\0';
+    return series;
+}
+
+/* Each line has a series, or a folder and "**". So an answer outlasts the archives. */
 static struct st_pathname allowed_folders_file(const strata *s)
 {
     return st_path_in(s->log.dir, "views/archive-folders");
 }
 
-static bool shares_archive(strata *records, const char *folder)
+static bool shares_archive_like(strata *records, const char *new_path)
 {
+    struct st_pathname folder = folder_of(new_path), series = series_of(new_path);
     ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
     if (records != NULL && st_lib_begin(records) == STRATA_OK)
         (void)st_lib_end_with(records,
-                              st_tracked_paths_below(records, folder + strlen("./"), &paths));
+                              st_tracked_paths_below(records, folder.text + strlen("./"), &paths));
 
     for (struct st_str rest = st_buf_str(&paths); rest.n > 0;) {
         const char *path = st_take_until(&rest, '\0').p;
-        if (!st_name_is_archive(path) || strcmp(folder_of(path).text, folder) != 0)
+        if (!st_name_is_archive(path) || strcmp(series_of(path).text, series.text) != 0)
             continue;
         ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(records, path);
         if (st_tracked_read(&t) == STRATA_OK && t.text.line_count > 0 && !st_tracked_is_deleted(&t))
@@ -145,22 +161,22 @@ static bool shares_archive(strata *records, const char *folder)
     return false;
 }
 
-static bool is_in_allowed_folder(strata *s, const char *path)
+static bool is_allowed_archive(strata *s, const char *path)
 {
     enum { UNKNOWN, SHARES_NONE, SHARES_ONE };
-    struct st_pathname folder = folder_of(path);
+    struct st_pathname series = series_of(path);
     struct st_pathname list = allowed_folders_file(s);
     bool has_state = s->log.dir[0] != '\0';
-    if (has_state && st_file_has_line(list.text, folder.text))
+    if (has_state && st_file_has_line(list.text, series.text))
         return true;
     for (int i = 0; has_state && path[i] != '\0'; i++)
         if (path[i] == '/' && st_file_has_line(list.text, st_path_in(".", "%.*s/**", i, path).text))
             return true;
 
-    size_t key = (size_t)st_checksum(folder.text, strlen(folder.text));
-    size_t *answer = st_map_at(&s->files->privacy.known, key, ST_STR(ST_KNOWN_FOLDER));
+    size_t key = (size_t)st_checksum(series.text, strlen(series.text));
+    size_t *answer = st_map_at(&s->files->privacy.known, key, ST_STR(ST_KNOWN_SERIES));
     if (*answer == UNKNOWN)
-        *answer = shares_archive(st_files_records(s), folder.text) ? SHARES_ONE : SHARES_NONE;
+        *answer = shares_archive_like(st_files_records(s), path) ? SHARES_ONE : SHARES_NONE;
     return *answer == SHARES_ONE;
 }
 
@@ -339,9 +355,9 @@ static bool is_copy_of(const struct screened_file *file, const struct st_fingerp
     if (!is_renamed && !has_text_of(file, p))
         return false;
 
-    /* The answer for a folder covers its held archives, also after they are renamed. */
+    /* An answer covers the held archives of its series or folder, also after they are renamed. */
     if (p->kind == ST_PRIVATE_HELD_ARCHIVE && file->is_archive)
-        return is_in_allowed_folder(file->s, file->path) && !is_in_allowed_folder(file->s, p->path);
+        return is_allowed_archive(file->s, file->path) && !is_allowed_archive(file->s, p->path);
     return true;
 }
 
@@ -440,7 +456,7 @@ int st_copy_screen(strata *s, const struct st_file_entry *e, struct st_str text,
     bool stays_held = e->refusal == ST_REFUSAL_COPY && (original != NULL || is_new_text);
     bool is_copy = original != NULL || stays_held;
     bool is_unreadable =
-        file.is_archive && *refusal == ST_REFUSAL_NONE && !is_in_allowed_folder(s, e->path);
+        file.is_archive && *refusal == ST_REFUSAL_NONE && !is_allowed_archive(s, e->path);
     if ((!is_copy && !is_unreadable) || is_shared(s, e->path, text))
         return STRATA_OK;
 
@@ -470,12 +486,11 @@ int st_copy_allow(strata *s, const struct st_file_entry *e, const char *where)
         *st_map_at(&privacy->known, (size_t)key, ST_STR(ST_KNOWN_ALLOWED)) = key != 0;
     }
 
-    struct st_pathname list = allowed_folders_file(s), folder = folder_of(e->path);
+    struct st_pathname list = allowed_folders_file(s), answer = series_of(e->path);
     if (first > 0 && where[first] == '/')
-        folder = st_path_in(".", "%s**", where);
-    bool allows_folder =
-        e->refusal == ST_REFUSAL_ARCHIVE && !st_file_has_line(list.text, folder.text);
-    if (allows_folder && !st_file_print(list.text, ST_FILE_APPEND, "%s\n", folder.text))
+        answer = st_path_in(".", "%s**", where);
+    bool is_news = e->refusal == ST_REFUSAL_ARCHIVE && !st_file_has_line(list.text, answer.text);
+    if (is_news && !st_file_print(list.text, ST_FILE_APPEND, "%s\n", answer.text))
         return st_lib_fail_system(s, -errno, "write", list.text);
     return STRATA_OK;
 }

@@ -186,31 +186,32 @@ needs_birth_times() {
     json '[.data.leaves[].file] == ["letter.docx"]'
 }
 
-@test "one answer allows the archives of a folder, also later ones and those of other machines" {
+@test "one answer allows the archives whose names differ in their numbers, also on other machines, and no others" {
     share ./ --all
-    pack a/packs/{1.zip,2.tar.gz,deep/3.zip} a/letter.docx
+    pack a/packs/{1.zip,2.zip,deep/3.zip} a/letter.docx
     on a backup state.saved
     syncs a b
-    same "$(held a archive)" "packs/1.zip packs/2.tar.gz packs/deep/3.zip state.saved"
+    same "$(held a archive)" "packs/1.zip packs/2.zip packs/deep/3.zip state.saved"
     cmp a/letter.docx b/letter.docx
     hasnt "$(tar tzf a/state.saved)" views/private
 
-    mv a/packs/2.tar.gz a/packs/4.tar.gz
+    mv a/packs/2.zip a/packs/4.zip
     cp a/state.saved a/state.bin
     person 0 -C a track --allow-secret packs/1.zip
     syncs a b
-    same "$(echo b/packs/* b/state*)" "b/packs/1.zip b/packs/4.tar.gz b/state*"
+    same "$(echo b/packs/* b/state*)" "b/packs/1.zip b/packs/4.zip b/state*"
     pack b/packs/5.zip
     syncs b a
     cmp a/packs/5.zip b/packs/5.zip
 
-    for name in 1.zip 4.tar.gz 5.zip; do
+    for name in 1.zip 4.zip 5.zip; do
         rm "a/packs/$name"
         on a status
     done
-    pack a/packs/6.zip
+    pack a/packs/{16,home}.zip
     syncs a b
-    cmp a/packs/6.zip b/packs/6.zip
+    same "$(echo b/packs/*)" b/packs/16.zip
+    has "$(held a archive)" packs/home.zip
 }
 
 @test "the backup of a held or excepted file stays held in an allowed folder" {
