@@ -1,6 +1,6 @@
 /*
- * exclude.c - keeps a file that was created for a view out of `git add -A`, with a line in the
- * clone's info/exclude.
+ * exclude.c - keeps the files of views, and the prepared texts of arriving files, out of `git add -A`,
+ * with lines in the clone's info/exclude.
  *
  * The lines stand between two comments, so that they can be removed:
  *   # strata: files of views

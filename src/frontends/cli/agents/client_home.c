@@ -8,6 +8,7 @@
 #include "api/internal/replica_states.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/user_file.h"
+#include "runner/worktrees/worktree_setup.h"
 
 #include <stdlib.h>
 
@@ -111,24 +112,19 @@ json_t *client_home_folders_in(struct cli *c, const struct client_home *home, co
 /* A warning names this many of an agent's skills. */
 #define SKILLS_NAMED 8
 
-static int add_name(void *names, const char *name)
+/* A new array. The dot files in such a folder are the client's own. */
+static json_t *visible_names_in(const char *folder)
 {
-    if (name[0] != '.')
-        (void)cli_append(names, cli_string(name));
-    return 0;
-}
-
-static json_t *names_in(struct cli *c, const char *folder)
-{
-    const struct st_env *env = st_env_posix();
-    json_t *names = cli_array(c);
-    (void)env->list(env->ctx, folder, add_name, names);
+    json_t *names = tree_names_in(folder);
+    for (size_t i = json_array_size(names); i > 0; i--)
+        if (json_string_value(json_array_get(names, i - 1))[0] == '.')
+            (void)json_array_remove(names, i - 1);
     return names;
 }
 
 static void warn_of_skills_in(struct cli *c, const char *folder, const char *home_dir)
 {
-    const json_t *skills = names_in(c, folder);
+    json_auto_t *skills = visible_names_in(folder);
     size_t count = json_array_size(skills);
     if (count == 0)
         return;
@@ -154,7 +150,7 @@ void client_home_warn_of_skills(struct cli *c, const char *tree)
         if (is_shared_apart)
             continue;
 
-        const json_t *agents = names_in(c, cli_format(c, "%s/%s", dir, home->agents_folder));
+        json_auto_t *agents = tree_names_in(cli_format(c, "%s/%s", dir, home->agents_folder));
         for (size_t k = 0; k < json_array_size(agents); k++) {
             const char *agent = json_string_value(json_array_get(agents, k));
             const char *folder = cli_format(c, "%s/%s/%s/%s/", dir, home->agents_folder, agent,

@@ -15,26 +15,28 @@ const struct cli_option opt_no_wake = {"--no-wake", 0, NULL, "with --agents: no 
 
 /* --- what was changed outside ----------------------------------------------------------------- */
 
-static const char *changes_path(struct cli *c, const char *state_dir)
+static struct st_pathname changes_path(const char *state_dir)
 {
-    return cli_format(c, "%s/wired", state_dir);
+    return st_path_in(state_dir, "wired");
 }
 
 bool client_is_wired(const char *state_dir, const char *line)
 {
-    return st_file_has_line(st_path_in(state_dir, "wired").text, line);
+    return st_file_has_line(changes_path(state_dir).text, line);
 }
 
 static int note_change(struct cli *c, const char *state_dir, const char *what)
 {
-    const char *path = changes_path(c, state_dir);
-    bool good = st_file_has_line(path, what) || st_file_print(path, ST_FILE_APPEND, "%s\n", what);
-    return good ? 0 : cli_cannot_write(c, path);
+    struct st_pathname path = changes_path(state_dir);
+    bool good =
+        client_is_wired(state_dir, what) || st_file_print(path.text, ST_FILE_APPEND, "%s\n", what);
+    return good ? 0 : cli_cannot_write(c, path.text);
 }
 
 static int forget_change(struct cli *c, const char *state_dir, const char *what)
 {
-    const char *path = changes_path(c, state_dir), *kept = "";
+    struct st_pathname file = changes_path(state_dir);
+    const char *path = file.text, *kept = "";
     char *rest = user_file_read(c, path);
     if (rest == NULL)
         return cli_cannot_write(c, path);
@@ -387,7 +389,7 @@ void client_setup_check(struct cli *c, const char *state_dir,
 {
     char tree[STRATA_PATH_SIZE] = "";
     (void)strata_work_tree(cli_dir(c), tree);
-    char *rest = user_file_read(c, changes_path(c, state_dir));
+    char *rest = user_file_read(c, changes_path(state_dir).text);
     for (char *line; (line = strsep(&rest, "\n")) != NULL;) {
         struct client_place at = {.texts = &c->texts, .state_dir = state_dir};
         const struct client_part *part = part_of(line, &at);
@@ -534,7 +536,7 @@ static bool loads_plugin(struct cli *c, const char *line)
 
 int client_setup_remove(struct cli *c, const char *state_dir, struct client_report *report)
 {
-    char *rest = user_file_read(c, changes_path(c, state_dir));
+    char *rest = user_file_read(c, changes_path(state_dir).text);
     bool plugin_used = false;
     int status = 0;
     report_init(c, report);
