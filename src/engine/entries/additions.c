@@ -165,6 +165,7 @@ static unsigned pull_to_front(const struct added_lines *x, const struct added_li
 
 static void place_next(struct st_merging *m, struct st_placed *parent, struct added_lines *x)
 {
+    ST_ASSERT(x->rest.count > 0 && x->rest.first != NULL);
     st_place_added(m, parent, x->side, x->rest.first);
     x->rest.first = x->rest.first->next;
     x->rest.count--;
@@ -224,6 +225,7 @@ static bool is_single(const struct st_merging *m, int side, const struct st_node
 static void place_single(struct st_merging *m, struct st_placed *parent, struct added_lines *x,
                          struct added_lines *longer)
 {
+    ST_ASSERT(x->side != longer->side && x->rest.count > 0 && longer->rest.count > 0);
     struct st_fate *fate = st_fate_of(m, x->side, x->rest.first);
     struct st_fate *other = st_fate_of(m, longer->side, longer->rest.first);
     bool are_new = fate->match[ST_BASE] == NULL && other->match[ST_BASE] == NULL;

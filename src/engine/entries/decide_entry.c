@@ -256,6 +256,7 @@ static void decide_container(struct st_merging *m, struct st_placed *parent,
 static void ask_about_count(struct st_merging *m, struct st_placed *parent,
                             const struct st_node *const nodes[ST_TEXT_COUNT])
 {
+    ST_ASSERT(m->input->are_independent && nodes[ST_A]->hash == nodes[ST_B]->hash);
     ST_AUTO(st_buf_release) struct st_buf text = st_counted_again(nodes[ST_A]);
     struct st_node *sum = st_merging_take(m, 1, sizeof *sum);
     if (sum == NULL)

@@ -16,6 +16,7 @@ static int64_t take_fraction(struct st_str *text)
     for (int64_t unit = US_PER_S / 10; text->n > 0 && text->p[0] >= '0' && text->p[0] <= '9';
          unit /= 10)
         millionths += unit * (*st_take_front(text, 1).p - '0');
+    ST_ASSERT(millionths >= 0 && millionths < US_PER_S);
     return millionths;
 }
 

@@ -34,6 +34,7 @@ static bool is_numbered(const struct st_md_line *l)
 /* Whether line `i`, which Markdown puts into no item, goes on with the entry that begins in line `first`. */
 static bool continues_entry(const struct st_md *md, size_t first, size_t i)
 {
+    ST_ASSERT(first < i && i < md->count);
     const struct st_md_line *l = &md->lines[i];
     if (l->kind > ST_MD_MORE || is_numbered(l) || st_form_box(l) == ST_KNOWN_BOX ||
         st_form_has_marks(l))
@@ -62,6 +63,7 @@ static struct numbered_entry read_entry(const struct st_md *md, size_t first)
             e.has_nested_status |= l->depth == 2;
         }
     }
+    ST_ASSERT(first < e.margin && e.margin <= e.end && e.end <= md->count);
     return e;
 }
 

@@ -21,6 +21,7 @@ static bool is_number(struct st_str name)
 static size_t list_of(const struct st_plan *p, size_t i)
 {
     const struct st_listed *t = &p->list.tasks[i];
+    ST_ASSERT(t->parent <= i);
     return IN_LIST + (t->parent != 0 ? p->md.count + t->parent : t->section);
 }
 

@@ -397,6 +397,9 @@ struct st_file_verdict st_file_verdict(const struct st_file_question *question)
         if (!is_of_project(&file, search.before))
             st_name_each_original(name, judge_original, &search);
     }
+
+    ST_ASSERT((search.verdict.sharing == ST_SHARE) == (search.verdict.reason == NULL));
+    ST_ASSERT(search.verdict.sharing != ST_SHARE || !search.verdict.is_private);
     return search.verdict;
 }
 

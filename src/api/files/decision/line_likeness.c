@@ -195,6 +195,7 @@ enum st_line_likeness st_line_likeness(enum st_format format, struct st_str old,
     const char *end = old.p + old.n;
     keep_difference(&old, &new);
     size_t changed = MAX(old.n, new.n);
+    ST_ASSERT(changed <= size && old.p + old.n <= end);
     bool changes_number = st_text_has_digit(old) || st_text_has_digit(new);
     bool is_data =
         format == ST_FORMAT_JSON || format == ST_FORMAT_JSON_LINES || format == ST_FORMAT_CSV;
