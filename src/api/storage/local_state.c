@@ -72,7 +72,7 @@ static const struct st_local_row in_state[] = {
     {"views/missing/", ST_COPY, ST_SWEEP_BYTES, "Lines whose removal waits for you."},
     {"views/aside/", ST_COPY, ST_SWEEP_OR_REPORT, "Texts that Strata could not record; never emptied automatically."},
     {"views/appended/ views/archive-folders views/plain-text views/missed-*", ST_COPY, ST_NO_TEXT,
-     "Files that `append` has added to; folders whose archives, and encrypted files whose plain text, you have allowed; records that grants awaited in vain."},
+     "Files that `append` has added to; the archives, and the plain texts of encrypted files, that you have allowed; records that grants awaited in vain."},
     {"views/strata-* views/ended-exceptions views/rules-changed project-rules", ST_COPY, ST_NO_TEXT,
      "Rules that are not in `.git/info` yet, because of a restore or a sandbox; exceptions that `track` has ended; "
      "a mark that a linked worktree has changed rules."},
