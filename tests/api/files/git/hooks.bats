@@ -86,6 +86,7 @@ answer() { # answer FOLDER NAME: of the first item
 
 @test "an older Git gives that item too if a newer one has put the hooks into the configuration" {
     need_old_git
+    [ -n "${STRATA_NEW_GIT:-}" ] || use_new_git # a subshell cannot skip the test
     git init -q a
     git -C a config core.hooksPath "$TOP/hooks"
     (use_new_git && share_notes && syncs a && nobody_asks)
