@@ -31,8 +31,8 @@ bool st_git_carries_shared_files(strata *s);
 typedef void st_unpublishable_visit(void *arg, const char *path, const char *reason);
 /* Visits what must stay on this machine, in the commits that no remote is known to have. `revisions` has lines
  * for `git rev-list`. It does not update the files, because Git may have locked its index.
- * In the user's own repository, it visits only secrets, and the exceptions and credentials whose path no remote has. */
-int st_unpublishable_each(strata *s, const char *revisions, bool is_users_repository,
+ * With `only_exceptions`, it visits only excepted files, and none of an exception whose path a remote has. */
+int st_unpublishable_each(strata *s, const char *revisions, bool only_exceptions,
                           st_unpublishable_visit *visit, void *arg);
 
 struct st_git_operation {

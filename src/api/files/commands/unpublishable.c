@@ -13,13 +13,13 @@
 
 struct commit_search {
     strata *s;
-    bool is_users_repository;
+    bool only_exceptions;
     struct st_git git;
     struct st_file_list list;        /* of the main worktree, which has the exceptions of all */
     struct st_buf allowed;           /* paths, each with a NUL */
     struct st_path_candidates added; /* the commits' files that the list lacks */
     struct st_map added_numbers;     /* by path; from 1 */
-    struct st_map path_states;       /* see is_left_to_git() */
+    struct st_map exception_states;  /* see is_left_to_git() */
     char reason[128];
     int code; /* of the first check that has failed */
 };
@@ -36,24 +36,20 @@ static struct st_str text_of(struct commit_search *c, struct st_str id)
     return code == ST_OK ? text : ST_STR("");
 }
 
-/* A user may except src/ in order to leave it to Git, or commit an .env on purpose. So in the user's own
- * repository, a path that a remote has is not private. */
-static bool is_left_to_git(struct commit_search *c, const char *path)
+/* A user may except src/ in order to leave it to Git. If a remote has that path, the exception keeps nothing private. */
+static bool is_left_to_git(struct commit_search *c, const char *exception)
 {
-    if (!c->is_users_repository)
-        return false;
-
     enum { UNKNOWN, PRIVATE, PUBLISHED };
-    size_t *state = st_map_at(&c->path_states, 0, st_str_of(path));
+    size_t *state = st_map_at(&c->exception_states, 0, st_str_of(exception));
     if (*state != UNKNOWN)
         return *state == PUBLISHED;
 
     char commit[ST_OBJECT_ID_SIZE], id[ST_OBJECT_ID_SIZE], object[ST_OBJECT_ID_SIZE + ST_PATH_SIZE];
     const char *const *last_change =
-        ST_GIT_ARGS("--literal-pathspecs", "rev-list", "-1", "--remotes", "--", path);
+        ST_GIT_ARGS("--literal-pathspecs", "rev-list", "-1", "--remotes", "--", exception);
     bool is_published = false;
     if (st_git_line(&c->git, last_change, commit, sizeof commit) == ST_OK && commit[0] != '\0') {
-        (void)snprintf(object, sizeof object, "%s:%s", commit, path);
+        (void)snprintf(object, sizeof object, "%s:%s", commit, exception);
         is_published = st_git_resolve(&c->git, object, id);
     }
     *state = is_published ? PUBLISHED : PRIVATE;
@@ -65,7 +61,7 @@ static bool is_excepted(struct commit_search *c, const char *path)
     for (const struct st_file_entry *e = c->list.list; e < c->list.list + c->list.count; e++) {
         bool covers = st_entry_is_exception(e) && strcmp(e->path, "./") != 0 &&
                       st_path_covers(c->s->files->root, e->path, path);
-        if (covers && !is_left_to_git(c, e->path))
+        if (covers && !(c->only_exceptions && is_left_to_git(c, e->path)))
             return true;
     }
     return false;
@@ -178,15 +174,24 @@ static const char *file_reason(struct commit_search *c, struct st_str change, co
     bool is_tracked = e != NULL && !e->is_dropped;
     if (!is_tracked && is_excepted(c, path))
         return "is excepted";
+    if (c->only_exceptions)
+        return NULL;
 
-    bool is_held = e != NULL && (e->refusal == ST_REFUSAL_COPY || e->refusal == ST_REFUSAL_ARCHIVE);
-    if (is_held && !c->is_users_repository)
+    if (e != NULL && (e->refusal == ST_REFUSAL_COPY || e->refusal == ST_REFUSAL_ARCHIVE))
         return HELD_REASON;
-    if (st_path_is_named_like_credentials(path) && !is_shared(c, e, id) && !is_left_to_git(c, path))
+    if (!is_shared(c, e, id) && st_path_is_named_like_credentials(path))
         return "is named like credentials";
 
     const char *reason = secret_reason(c, id, change);
     return reason != NULL ? reason : unlisted_reason(c, path, id);
+}
+
+static bool has_exception(const struct st_file_list *list)
+{
+    for (size_t i = 0; i < list->count; i++)
+        if (st_entry_is_exception(&list->list[i]))
+            return true;
+    return false;
 }
 
 /* Parents come first, because their secrets count as known afterwards. */
@@ -205,22 +210,22 @@ static bool list_changes(struct commit_search *c, const char *revisions, struct 
     return commits.n == 0 || st_git_must(&c->git, &diff) == ST_OK;
 }
 
-int st_unpublishable_each(strata *s, const char *revisions, bool is_users_repository,
+int st_unpublishable_each(strata *s, const char *revisions, bool only_exceptions,
                           st_unpublishable_visit *visit, void *arg)
 {
     if (!st_files_find(s))
         return st_files_no_tree(s);
 
     struct st_fault fault;
-    struct commit_search c = {
-        .s = s, .is_users_repository = is_users_repository, .allowed = st_buf_new()};
+    struct commit_search c = {.s = s, .only_exceptions = only_exceptions, .allowed = st_buf_new()};
     ST_AUTO(st_buf_release) struct st_buf changes = st_buf_new();
     st_git_init_at(&c.git, ST_GIT_FOR_RECORDS, s->files->root, &fault);
     st_files_load_main_list(s, "tracked", &c.list);
     int code = st_exceptions_apply(s, &c.list) ? STRATA_OK : st_lib_no_memory(s);
-    if (code == STRATA_OK && !list_changes(&c, revisions, &changes))
+    bool may_find = !only_exceptions || has_exception(&c.list);
+    if (code == STRATA_OK && may_find && !list_changes(&c, revisions, &changes))
         code = st_lib_fault(s, &fault);
-    if (code == STRATA_OK && !is_users_repository && st_files_is_main_worktree(s))
+    if (code == STRATA_OK && !only_exceptions && st_files_is_main_worktree(s))
         code = judge_unlisted(&c, st_buf_str(&changes));
     if (changes.n > 0)
         (void)st_git_ask(&c.git, &c.allowed, "config", "-z", "--get-all", ST_GIT_ALLOWED_SETTING);
@@ -228,6 +233,9 @@ int st_unpublishable_each(strata *s, const char *revisions, bool is_users_reposi
     for (struct st_str rest = st_buf_str(&changes); code == STRATA_OK && rest.n > 0;) {
         struct st_str item = st_take_until(&rest, '\0');
         const char *path = item.p[0] == ':' ? st_take_until(&rest, '\0').p : NULL;
+        if (path == NULL && only_exceptions)
+            continue;
+
         const char *reason =
             path != NULL ? file_reason(&c, item, path) : secret_reason(&c, item, ST_STR(""));
         if (reason != NULL)
@@ -239,6 +247,6 @@ int st_unpublishable_each(strata *s, const char *revisions, bool is_users_reposi
     st_buf_release(&c.allowed);
     st_path_candidates_release(&c.added);
     (void)st_map_release(&c.added_numbers);
-    (void)st_map_release(&c.path_states);
+    (void)st_map_release(&c.exception_states);
     return code;
 }

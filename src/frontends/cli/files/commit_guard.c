@@ -113,8 +113,8 @@ int commit_guard_run(struct cli *c, bool is_push)
     json_auto_t *findings = json_object();
     int code = strata_open(c->dir, &options, &s, &error);
     if (code == STRATA_OK) {
-        bool is_users = !commit_guard_is_on(st_git_common_file(s, COMMIT_GUARD_FILE).text);
-        code = st_unpublishable_each(s, revisions.p, is_users, note_finding, findings);
+        bool only_exceptions = !commit_guard_is_on(st_git_common_file(s, COMMIT_GUARD_FILE).text);
+        code = st_unpublishable_each(s, revisions.p, only_exceptions, note_finding, findings);
         error = *strata_last_error(s);
     }
     strata_close(s);

@@ -5,7 +5,7 @@
  * push, for the commits that are older than an exception, or that `git commit` has not made.
  *
  * COMMIT_GUARD_FILE in Git's common directory says "on" or "off". That is decided once. "off" is for a repository
- * of the user's own: if `share` has run there, the hooks guard only exceptions, credentials and secrets.
+ * of the user's own: if `share` has run there, the hooks guard only the exceptions.
  */
 #ifndef ST_COMMIT_GUARD_H
 #define ST_COMMIT_GUARD_H

@@ -50,15 +50,14 @@ static bool setup_begin(struct hook_setup *setup)
     return true;
 }
 
+static bool has_guard(struct cli *c)
+{
+    return commit_guard_is_on(st_git_common_file(c->s, COMMIT_GUARD_FILE).text);
+}
+
 static bool is_shared_folder(struct cli *c)
 {
     return st_exists(st_path_in(strata_state_dir(c->s), ST_SHARE_FILE).text);
-}
-
-static bool has_guard(struct cli *c)
-{
-    return commit_guard_is_on(st_git_common_file(c->s, COMMIT_GUARD_FILE).text) ||
-           is_shared_folder(c);
 }
 
 static const char *script_of(struct cli *c, const struct git_hook *hook)
@@ -72,7 +71,7 @@ static const char *script_of(struct cli *c, const struct git_hook *hook)
     if (strstr(script, "$strata_process") != NULL)
         script = cli_format(c, "%s\n%s", st_shell_naming_parent(), script);
 
-    bool guards = hook->guard != NULL && has_guard(c);
+    bool guards = hook->guard != NULL && (has_guard(c) || is_shared_folder(c));
     return cli_format(c, "strata=%s\n%s%s", git_program(c), guards ? hook->guard : "", script);
 }
 

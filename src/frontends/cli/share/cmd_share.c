@@ -271,13 +271,6 @@ static void note_interruption(int number)
     interrupted_by = number;
 }
 
-static const char *question_of(const struct share *sh)
-{
-    if (sh->mixes_folders)
-        return "Mix the two folders on all machines?";
-    return sh->has_clients ? "Share these files?" : "Share this folder?";
-}
-
 static int ask_consent(struct share *sh)
 {
     struct cli *c = sh->c;
@@ -294,12 +287,6 @@ static int ask_consent(struct share *sh)
                          "nothing was changed; to share its code all the same, run this at a "
                          "terminal without --yes",
                          "a code repository needs an answer of its own, which --yes does not give");
-    if (cli_given(c, &opt_yes) && sh->mixes_folders)
-        return cli_error(
-            c, STRATA_DENIED,
-            "nothing was changed; give this folder a repository of its own. To mix "
-            "the two, run this at a terminal without --yes",
-            "mixing two folders needs an answer of its own, which --yes does not give");
     if (cli_given(c, &opt_yes))
         return 0;
 
@@ -310,7 +297,7 @@ static int ask_consent(struct share *sh)
                          sh->has_clients ? "the clients' files" : "this folder",
                          sh->remote.address);
 
-    bool agrees = cli_confirm_text(question_of(sh));
+    bool agrees = cli_confirm_text(sh->has_clients ? "Share these files?" : "Share this folder?");
     if (agrees || interrupted_by != 0)
         return 0;
     return cli_error(c, STRATA_DENIED, "--except PATH keeps a file or folder on this machine",
@@ -592,9 +579,6 @@ static int look_and_share(struct share *sh)
     share_branch_warn(sh);
     if (sh->files != NULL)
         share_warn_of_code(sh);
-    if (sh->mixes_folders)
-        cli_warn(c, "%s already shares a folder that has no file in common with this one",
-                 sh->remote.address);
     client_home_warn_of_skills(c, sh->root);
     if (has_topic[SHARE_SERVICE])
         share_warn_of_service(sh);

@@ -54,7 +54,6 @@ struct share {
     struct sync_unit_report unit;  /* empty unless this run has added one */
     struct sync_progress progress; /* of looking, and then of the steps */
     bool sends_code;    /* this run would begin to share the sources of a code repository */
-    bool mixes_folders; /* this run would join a folder that has no file in common with this one */
     bool has_lost_race; /* another machine has created the workspace meanwhile */
 
     bool has_clients; /* --clients is given, or an earlier run had it */
@@ -171,7 +170,7 @@ const char *share_local_branch(struct share *sh);
 void share_branch_look(struct share *sh);
 /* Gives an unborn branch its first commit and its upstream, or warns why not. Changes no file of the folder. */
 int share_branch_begin(struct share *sh);
-/* Says what to run, if `git pull` would fail here or on further machines. */
+/* Says what to run, if `git pull` would fail here or on further machines, or if commits are not guarded. */
 void share_branch_warn(struct share *sh);
 /* Prints how to commit ST_LEDGER_FILE. If two machines did that, their branches would diverge. */
 void share_branch_advise(struct share *sh);
@@ -223,6 +222,8 @@ extern const struct share_step share_steps[];
 const char *share_file(struct cli *c);
 /* Whether the ledger would go to the remote by this run. That needs an operator. */
 bool share_creates_ledger(struct share *sh);
+/* Whether the folder's repository has the guard of commit_guard.h, or will get it. */
+bool share_guards_commits(struct share *sh);
 /* Whether the remote is public, and no operator has allowed that yet. */
 bool share_lacks_public_answer(struct share *sh);
 /* Whether the folder is tracked, and its records may go to the remote. */

@@ -29,21 +29,17 @@
 /* Room for a dash and a number behind a name that is taken. */
 #define NAME_SUFFIX_SIZE_MAX 8
 
-/* A new machine may well have a note or two of its own. From this many files, it has a folder of its own. */
-#define OWN_FILES_MIN 3
-
 /* The last two are for a folder that is OpenClaw's home. */
 static const char *const queue_places[] = {"QUEUE.md", "tasks/QUEUE.md", "workspace/QUEUE.md",
                                            "workspace/tasks/QUEUE.md", NULL};
 
 struct share_survey {
     struct share *sh;
-    json_t *theirs;       /* the paths of the shared files that are not compared yet, as keys */
-    json_t *tracked;      /* those that this replica tracks already */
-    json_t *queues;       /* those that are a queue here or elsewhere */
-    strata *replica;      /* the temporary one; NULL: the remote was not read */
-    bool has_common_file; /* one of the folder's paths is shared, or was */
-    struct st_map homes;  /* see st_machine_local_reason_cached() */
+    json_t *theirs;      /* the paths of the shared files that are not compared yet, as keys */
+    json_t *tracked;     /* those that this replica tracks already */
+    json_t *queues;      /* those that are a queue here or elsewhere */
+    strata *replica;     /* the temporary one; NULL: the remote was not read */
+    struct st_map homes; /* see st_machine_local_reason_cached() */
 };
 
 static void survey_release(struct share_survey *p)
@@ -404,7 +400,6 @@ static void compare_file(void *arg, const struct st_previewed_file *file)
 {
     struct share_survey *p = arg;
     bool is_there = json_object_del(p->theirs, file->path) == 0;
-    p->has_common_file |= is_there;
     if (p->sh->has_clients && st_path_is_within(file->path, SHARE_PROJECTS))
         return; /* the list of projects says what stays of it */
     if (file->reach.reach != ST_REACH_SHARED && !has_only_shared_secrets(p, file)) {
@@ -419,7 +414,6 @@ static void compare_file(void *arg, const struct st_previewed_file *file)
     if (is_queue)
         (void)json_object_set_new(p->queues, file->path, json_true());
     struct st_shared_past past = past_of(p, file);
-    p->has_common_file |= past.is_deleted;
     if (is_there && past.has_text)
         return;
 
@@ -552,16 +546,6 @@ static void compare_projects(struct share_survey *p)
     share_warn_of_recorded(p->sh, p->tracked);
 }
 
-/* The clients' folders belong together whatever they hold, and so do the replicas of one workspace. */
-static bool mixes_folders(const struct share_survey *p)
-{
-    const struct share *sh = p->sh;
-    bool joins = p->replica != NULL && (sh->s == NULL || sh->remote.has_other_workspace);
-    bool both_have_files = json_array_size(json_object_get(sh->files, "leaves")) >= OWN_FILES_MIN &&
-                           json_object_size(p->theirs) >= OWN_FILES_MIN;
-    return joins && !sh->has_clients && both_have_files && !p->has_common_file;
-}
-
 int share_preview_make(struct share *sh, bool asks_remote)
 {
     ST_AUTO(survey_release)
@@ -586,7 +570,6 @@ int share_preview_make(struct share *sh, bool asks_remote)
         status = read_folder(&p);
     if (status == 0)
         add_arrivals(&p);
-    sh->mixes_folders = mixes_folders(&p);
     if (status == 0 && p.replica != NULL)
         (void)st_left_out_each(p.replica, false, note_left_elsewhere, &p);
     return status;

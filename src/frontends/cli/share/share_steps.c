@@ -97,7 +97,7 @@ static struct st_pathname guard_mark(const struct share *sh)
 }
 
 /* A clone has no commits as long as the first machine has pushed none. */
-static bool guards_commits(struct share *sh)
+bool share_guards_commits(struct share *sh)
 {
     return !share_has_repository(sh) ||
            commit_guard_is_due(sh->c, guard_mark(sh).text, sh->remote.has_workspace);
@@ -248,7 +248,7 @@ int share_begin(struct share *sh)
 
     note_own_repository(sh);
     if (share_has_repository(sh))
-        status = decide_on_guard(sh, guards_commits(sh));
+        status = decide_on_guard(sh, share_guards_commits(sh));
     if (status == 0)
         status = share_exceptions_store(sh);
 

@@ -32,6 +32,7 @@ staged() {
     put a/.editorconfig 'root = true'
     put a/.env.example LOGIN=
     create --except private
+    hasnt "$output" "can still publish"
     echo "- The token is $TOKEN" >>a/MEMORY.md
 
     git -C a add -A
@@ -186,27 +187,14 @@ staged() {
     refuses_env a
 }
 
-@test "in the user's own repository, Git refuses secrets, and credentials unless the remote has that path" {
+@test "in the user's own repository, the preview says that commits can publish credentials" {
     git init -q a
-    put a/tests/.env PORT=1
-    put a/tests/fixture.txt "ghp_$(printf 'C3d4%.0s' {1..9})"
-    git -C a add -A
-    git -C a commit -qm Begin
-    git -C a remote add origin "$HUB"
-    git -C a push -qu origin HEAD
+    git -C a commit -q --allow-empty -m Begin
+    put a/.env LOGIN=plain-login
     create
-    echo HOST=2 | tee -a a/tests/.env >>a/tests/fixture.txt
-    put a/MEMORY.md "- The token is $TOKEN"
-    put a/skill.zip packed
-    refuses_env a
-    has "$output" "MEMORY.md has what looks like"
-    hasnt "$output" tests/
-
-    put a/MEMORY.md '- A note.'
-    put a/.gitignore /.env
-    git -C a rm -q --cached .env
-    backup a
-    is_not_on_hub plain-login
+    has "$output" "commits can still publish credentials and secrets"
+    git -C a add -A
+    git -C a commit -qm Backup
 }
 
 @test "in the user's own repository, Git refuses exceptions, unless the remote has that path" {

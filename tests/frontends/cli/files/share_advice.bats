@@ -80,22 +80,6 @@ END
     same "$(xargs <sent)" "sent sent"
 }
 
-@test "a folder that has no file in common with the shared one needs an answer of its own" {
-    for n in 1 2 3; do
-        put a/recipe-$n.md soup
-        put b/invoice-$n.md paid
-    done
-    create
-    before=$(everything b hub)
-    try 4 -C b share "$HUB" --yes
-    has "$stderr" "no file in common"
-    diff <(echo "$before") <(everything b hub)
-
-    put b/recipe-1.md stew
-    join
-    [ -e b/recipe-2.md ]
-}
-
 @test "a sync does not drop keys either" {
     create
     git init -q b
