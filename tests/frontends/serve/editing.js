@@ -99,7 +99,7 @@ export function unseenWork() {
       await click('#undo button', 'Undo…');
       await page.getByLabel('Undo those landed tasks too').check();
       land('third', '--after', '1');
-      await sees('#undo', 'third');
+      await sees('#undo div', /^Landed, and depending on it.*third$/);
       assert.equal(await page.getByLabel('Undo those landed tasks too').isChecked(), false);
     },
     shop,
@@ -153,7 +153,7 @@ export function undoing() {
     for (const [id, label] of steps) {
       await open(w, `task=${id}`);
       await sees('dialog .kind', `#${id} `);
-      await press(label);
+      await press(label, 'dialog');
       await sees('dialog .outcome', 'Done');
       assert.equal(await undoButtons(), 0, `${id} ${label}`);
     }

@@ -48,7 +48,11 @@ function membersForm(subject, members) {
   const add = { ...write(subject, 'add', { value: form.value || 'VALUE', link }), done: () => discard(name) };
   const input = h('input', { ...bound(form, 'value'), 'aria-label': 'New member', required: true });
   return [
-    members.map(item => button(h('span', {}, 'Remove ', text(item.value ?? '', 80)), write(subject, 'remove', item), { key: item.value ?? '' })),
+    members.map(item =>
+      button(h('span', {}, 'Remove ', text(item.value ?? '', 80)), write(subject, 'remove', item), {
+        key: item.value ?? '',
+      }),
+    ),
     button('Add', add, { input }),
   ];
 }

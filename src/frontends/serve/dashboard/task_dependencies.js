@@ -53,7 +53,11 @@ export function dependencyActions(task) {
   const input = h('input', { ...bound(form, 'other'), 'aria-label': label, placeholder: label, required: true });
   return [
     task.depends.map(one =>
-      button(`Stop waiting for #${one}`, { ...common, words: ['dep', 'remove', id, String(one)] }, { key: String(one) }),
+      button(
+        `Stop waiting for #${one}`,
+        { ...common, words: ['dep', 'remove', id, String(one)] },
+        { key: String(one) },
+      ),
     ),
     button('Wait for', { ...common, words: ['dep', 'add', id, other], done: () => discard(subject) }, { input }),
   ];
