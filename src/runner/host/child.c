@@ -80,9 +80,9 @@ static bool must_stop(const struct child *c, bool ended)
 }
 
 /* Returns when the child has ended. After a stop, so has its process group. */
-static void supervise(strata *s, struct child *c, struct st_process *p)
+static void supervise(strata *s, struct child *c, struct st_process *p, uint64_t start)
 {
-    uint64_t start = st_clock_ms(ST_CLOCK_BOOT), next_tick = start + c->tick_ms, asked_ms = 0;
+    uint64_t next_tick = start + c->tick_ms, asked_ms = 0;
     bool ended = false, killed = false;
     while (!ended || (asked_ms != 0 && !killed && st_process_group_lives(p))) {
         if (ended)
@@ -132,8 +132,11 @@ bool child_run(struct host *h, struct child *child)
     }
     if (h->show_notices != NULL)
         h->show_notices(h); /* those about the grant */
+
+    /* The child may run for a while before this process does again, and that time counts. */
+    uint64_t start_ms = st_clock_ms(ST_CLOCK_BOOT);
     if (st_process_start(p)) {
-        supervise(h->s, child, p);
+        supervise(h->s, child, p, start_ms);
         st_process_finish(p);
     } else {
         p->error = errno;

@@ -121,10 +121,19 @@ export function repeats() {
 
     for (const port of ['8080', '9090']) w.as('bob', 'fact', 'set', 'api', 'port', port);
     await open(w, 'fact=api&attribute=port');
+    await sees('.answer:not([aria-disabled])', 'Restore');
+    await page.evaluate(() => {
+      function clickAgain() {
+        if (!document.querySelector('dialog .outcome .notice')) return;
+        document.removeEventListener('drawn', clickAgain);
+        [...document.querySelectorAll('dialog .answer')].find(one => one.textContent === 'Restore').click();
+      }
+      document.addEventListener('drawn', clickAgain);
+    });
     await press('Restore');
     await sees('dialog .decide', /by pat.*current/);
-    await page.locator('.answer', { hasText: 'Restore' }).first().dispatchEvent('click');
     await sees('.answer:not([aria-disabled])', 'Restore');
+    await sees('dialog .outcome', 'Done');
     assert.equal(w.read('history', 'api', 'port').events.length, 3);
   });
 }

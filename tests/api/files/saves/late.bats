@@ -43,9 +43,9 @@ SAVE='sed -i "s/call the plumber/buy milk/" errands.md && touch -d "2 hours" err
     has "$(strata -C b pending)" 'nothing is pending'
 }
 
-@test "under a lock, a save that lacks the line is meant" {
+@test "under the lock of that file, a save that lacks the line is meant" {
     errand_arrives
-    gives "" locked b "$SAVE"
+    gives "" under errands.md b "$SAVE"
     has "$(strata -C b pending)" 'nothing is pending'
 }
 
