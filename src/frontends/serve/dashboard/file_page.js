@@ -127,11 +127,22 @@ const restoreButton = (file, at) =>
     seen: seenPath(file),
   });
 
+/** A concurrent change may have arrived after later ones, so it goes back to its time. Any other follows all that
+ * arrived before it, even if its machine's clock was slow.
+ * @param {FileChange[]} changes The last to arrive is the first. */
+function newestFirst(changes) {
+  /** @type {FileChange[]} */
+  const ordered = [];
+  for (const change of changes.toReversed()) {
+    const earlier = change.concurrent ? ordered.findIndex(other => other.time <= change.time) : 0;
+    ordered.splice(earlier < 0 ? ordered.length : earlier, 0, change);
+  }
+  return ordered;
+}
+
 /** @param {SharedFile} one */
 function versions({ file, deleted, untracked, conflicts }) {
   const { data, error } = read('log --patch', [`--limit=${state.versions}`, '--', file], `versions ${file}`);
-  // A version has all changes up to its time, wherever they were made.
-  const newestFirst = data?.changes.toSorted((a, b) => b.time.localeCompare(a.time));
 
   /** @param {FileChange} change @param {number} index */
   function tools(change, index) {
@@ -145,7 +156,7 @@ function versions({ file, deleted, untracked, conflicts }) {
     h(
       'ol.changes',
       {},
-      newestFirst?.map((change, index) => changeCard(change, null, tools(change, index))),
+      newestFirst(data?.changes ?? []).map((change, index) => changeCard(change, null, tools(change, index))),
     ),
     data?.more && more('Earlier', () => update(state, { versions: state.versions * 2 })),
   ];
