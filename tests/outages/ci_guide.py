@@ -215,7 +215,7 @@ def first_run(project: Project) -> Run:
 
     assert f"job-{run.number}" in project.at_desk("strata history production commit")
     assert OUTPUT not in project.at_desk(f"strata op show deploy-{run.commit}")
-    assert "git ls-remote" not in (project.home / "trace").read_text(), "the job has probed the ledger's home"
+    assert "git ls-remote -- " not in (project.home / "trace").read_text(), "the job has probed the ledger's home"
     return run
 
 

@@ -322,7 +322,7 @@ now() {
     syncs a b
     change a '1a"jobs": ["firstdraft"],' state.json
     syncs a b
-    sed -i '/jobs/d; s/first/other/' b/state.json
+    sed -i /jobs/d b/state.json
     has "$(strata -C b pending --unseen)" firstdraft
     has "$(sync_and_drop b)" "dropped 2 versions"
     has "$(strata -C b pending --unseen)" firstdraft
