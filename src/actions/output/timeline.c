@@ -27,7 +27,7 @@
 /* Places that one read covers: enough for a default page. */
 #define WINDOW 256
 /* Received entries that wait for their time. All that a new replica has joined would else be read for each page. */
-#define WAITING_MAX 10000
+#define WAITING_MAX 2000
 
 enum { RECORDS, LEDGER, SOURCES };
 
