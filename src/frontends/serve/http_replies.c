@@ -73,5 +73,5 @@ enum MHD_Result serve_refuse(const struct serve_request *r, unsigned status, int
 {
     ST_AUTO(st_buf_release) struct st_buf body = st_buf_new();
     serve_add_error(&body, code, message);
-    return serve_reply(r, status, "application/json", st_buf_str(&body));
+    return serve_reply_json(r, status, &body);
 }

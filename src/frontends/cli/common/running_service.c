@@ -10,7 +10,6 @@
 
 #include <inttypes.h>
 
-#define NOTE_FILE ST_SYNC_SERVICE_NOTE
 /* The note has one error message, and three short lines. */
 #define NOTE_SIZE_MAX 4096
 
@@ -37,7 +36,7 @@ static void write_note(struct running_service *service, enum service_health heal
     st_buf_printf(&note, "%s\n%016" PRIx64 "\n%d\n%s\n", strata_version(), service->program_mark,
                   (int)health, error);
     if (st_str_equal(st_buf_str(&note), st_buf_str(&service->note)) ||
-        !st_file_write(state_file(service->c, NOTE_FILE).text, ST_FILE_IN_PLACE,
+        !st_file_write(state_file(service->c, ST_SYNC_SERVICE_NOTE).text, ST_FILE_IN_PLACE,
                        st_buf_str(&note))) {
         st_buf_release(&note);
         return;
@@ -49,7 +48,7 @@ static void write_note(struct running_service *service, enum service_health heal
 static struct service_report read_note(struct cli *c)
 {
     char text[NOTE_SIZE_MAX], program[ST_PATH_SIZE];
-    (void)st_file_head(state_file(c, NOTE_FILE).text, text, sizeof text);
+    (void)st_file_head(state_file(c, ST_SYNC_SERVICE_NOTE).text, text, sizeof text);
     struct st_str rest = st_str_of(text);
     struct st_str version = st_take_until(&rest, '\n');
     struct st_str mark = st_take_until(&rest, '\n');
@@ -79,12 +78,12 @@ void running_service_begin(struct running_service *service, struct cli *c)
 
     /* The process that renews leases stays while any is held, which may be for weeks. */
     bool follows_upgrade =
-        st_exists(state_file(c, NOTE_FILE).text) && !read_note(c).is_this_program;
+        st_exists(state_file(c, ST_SYNC_SERVICE_NOTE).text) && !read_note(c).is_this_program;
     if (follows_upgrade)
         st_background_replace(c->s);
 
     write_note(service, SERVICE_STARTING, "");
-    service->lock = st_file_lock_shared(state_file(c, NOTE_FILE).text);
+    service->lock = st_file_lock_shared(state_file(c, ST_SYNC_SERVICE_NOTE).text);
 }
 
 void running_service_end(struct running_service *service)
@@ -103,7 +102,7 @@ void running_service_note_round(struct running_service *service, const char *err
 
 struct service_report running_service_report(struct cli *c)
 {
-    bool is_running = st_file_is_locked(state_file(c, NOTE_FILE).text);
+    bool is_running = st_file_is_locked(state_file(c, ST_SYNC_SERVICE_NOTE).text);
     return is_running ? read_note(c) : (struct service_report){0};
 }
 

@@ -26,7 +26,10 @@ export function discardForm(subject) {
 export const changedFields = ({ saved, typed }) => Object.keys(typed).filter(name => typed[name] !== saved[name]);
 
 /** @param {EditForm} form */
-export const disputedFields = form => changedFields(form).filter(name => form.bases[name] !== form.saved[name]);
+const disputedFields = form => changedFields(form).filter(name => form.bases[name] !== form.saved[name]);
+
+/** @param {EditForm} form */
+export const canSave = form => changedFields(form).length > 0 && disputedFields(form).length === 0;
 
 /** @param {EditForm} form @param {string} name */
 function dropField({ typed, bases }, name) {

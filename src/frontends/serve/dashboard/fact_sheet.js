@@ -4,7 +4,7 @@ import { button, outcome, withArguments } from './actions.js';
 import { go } from './address.js';
 import { answers } from './answers.js';
 import { h } from './dom.js';
-import { changedFields, discardForm, disputedFields, disputes, editedInput, editForm } from './edit_form.js';
+import { canSave, discardForm, disputes, editedInput, editForm } from './edit_form.js';
 import { evidence } from './evidence.js';
 import { bound, discard, draft, field } from './fields.js';
 import { block, failure, group, href, more, sheet, text, time, who } from './parts.js';
@@ -31,11 +31,10 @@ function valueForm(subject, item) {
     ...write(subject, 'set', { ...item, value: form.typed.value ?? form.saved.value }),
     done: () => discardForm(name),
   };
-  const disabled = changedFields(form).length === 0 || disputedFields(form).length > 0;
   return [
     field('Value', h('textarea', { ...editedInput(form, 'value'), required: true })),
     disputes(form, { value: 'Value' }),
-    button('Save', save, { id: 'save', disabled }),
+    button('Save', save, { id: 'save', disabled: !canSave(form) }),
     item && button('Remove the value', write(subject, 'unset')),
   ];
 }

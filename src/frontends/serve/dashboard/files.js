@@ -7,8 +7,7 @@ import { changesPage, folderPage, showFewerChanges } from './file_changes.js';
 import { filePage, resetFilePage } from './file_page.js';
 import { fileTree, reveal } from './file_tree.js';
 import { count, failure, href, phone, section } from './parts.js';
-import { readSlowly } from './slow_reads.js';
-import { status } from './workspace.js';
+import { sharedFiles } from './workspace.js';
 
 const chosenPath = () => parameter('file') ?? parameter('folder');
 
@@ -36,7 +35,7 @@ const nothingShared = () =>
   );
 
 export function filesView() {
-  const { data, error } = readSlowly('track --shared', [], 'shared files', status().data?.records);
+  const { data, error } = sharedFiles();
   const head = { id: 'files', title: 'Files' };
   if (!data) return section(head, failure(error) ?? h('p.soft', {}, 'Reading the list of files…'));
   if (data.files.length === 0) return section(head, nothingShared());

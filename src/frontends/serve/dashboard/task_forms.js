@@ -2,7 +2,7 @@
 
 import { button, outcome, withArguments } from './actions.js';
 import { find, h } from './dom.js';
-import { changedFields, discardForm, disputedFields, disputes, editedInput, editForm } from './edit_form.js';
+import { canSave, changedFields, discardForm, disputes, editedInput, editForm } from './edit_form.js';
 import { field, select } from './fields.js';
 import { more, sheet } from './parts.js';
 import { pick, seenState, seenTask } from './seen.js';
@@ -92,7 +92,7 @@ function changeForm(task) {
 
   return [
     taskFields(form),
-    button('Save', save, { id: 'save', disabled: changed.length === 0 || disputedFields(form).length > 0 }),
+    button('Save', save, { id: 'save', disabled: !canSave(form) }),
     changed.length > 0 && more('Discard my changes', discardChanges),
   ];
 }

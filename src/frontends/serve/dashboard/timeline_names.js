@@ -1,9 +1,8 @@
 // The command of the timeline takes exact names. This finds those that a part of a name may mean.
 
 import { matcher } from './filters.js';
-import { readSlowly } from './slow_reads.js';
 import { read } from './store.js';
-import { status } from './workspace.js';
+import { sharedFiles, status } from './workspace.js';
 
 /** Not every author is in the list of agents, so the latest entries are searched too. */
 const ENTRIES_SEARCHED = 500;
@@ -29,7 +28,7 @@ function agentsLike(typed) {
 
 /** @param {string} typed */
 function filesLike(typed) {
-  const files = readSlowly('track --shared', [], 'shared files', status().data?.records).data?.files ?? [];
+  const files = sharedFiles().data?.files ?? [];
   const paths = files.flatMap(one => (one.time ? one.file : []));
   return fitting(paths, typed);
 }

@@ -1,5 +1,6 @@
 // The reads that several sections share.
 
+import { readSlowly } from './slow_reads.js';
 import { read } from './store.js';
 
 /** How much of each list the page asks for. The board has room for the claims of a large fleet. */
@@ -32,6 +33,8 @@ export function coordinatorIsElsewhere() {
   const coordinator = read('coordinator show').data;
   return coordinator !== undefined && !coordinator.here && !coordinator.remote;
 }
+
+export const sharedFiles = () => readSlowly('track --shared', [], 'shared files', status().data?.records);
 
 /** The attempts that run on this machine now. */
 export const running = () => read('output --attempts').data?.attempts ?? [];
