@@ -133,7 +133,7 @@ export function repeats() {
     await press('Restore');
     await sees('dialog .decide', /by pat.*current/);
     await sees('.answer:not([aria-disabled])', 'Restore');
-    await sees('dialog .outcome', 'Done');
+    await sees('dialog .outcome', /Done.*--expect 9090/);
     assert.equal(w.read('history', 'api', 'port').events.length, 3);
   });
 }

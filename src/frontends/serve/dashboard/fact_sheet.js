@@ -17,10 +17,11 @@ const lengths = { history: 20 };
 
 /** @typedef {{entity: string, attribute: string, seen: Seen}} Subject */
 
-/** @param {Subject} subject @param {string} kind @param {{value?: string | null, link?: boolean}} written */
-function write({ entity, attribute, seen }, kind, { value, link } = {}) {
+/** @param {Subject} subject @param {string} kind @param {{value?: string | null, link?: boolean}} written
+ * @param {Word[]} options */
+function write({ entity, attribute, seen }, kind, { value, link } = {}, options = []) {
   const args = kind === 'unset' ? [entity, attribute] : [entity, attribute, { text: value ?? '' }];
-  return { place, words: ['fact', kind, ...withArguments(args, link ? ['--link'] : [])], seen };
+  return { place, words: ['fact', kind, ...withArguments(args, link ? ['--link', ...options] : options)], seen };
 }
 
 /** @param {Subject} subject @param {Item | undefined} item */
@@ -78,8 +79,15 @@ function presentValue(subject) {
   return h('div.decide', {}, members.length > 0 ? membersForm(subject, members) : valueForm(subject, value));
 }
 
-/** @param {Subject} subject @param {Change} change */
-const version = (subject, change) =>
+/** `--expect` is checked under the log's lock, so it also decides a race with an agent.
+ * @param {Subject} subject @param {Change} old @param {Change | undefined} now */
+function restoring(subject, old, now) {
+  const replacesValue = old.kind !== 'add' && now?.kind === 'set';
+  return write(subject, old.kind, old, replacesValue ? ['--expect', { text: now.value ?? '' }] : []);
+}
+
+/** @param {Subject} subject @param {Change} change @param {Change | undefined} now */
+const version = (subject, change, now) =>
   h(
     'div.decide',
     { key: change.id },
@@ -95,7 +103,7 @@ const version = (subject, change) =>
     change.value && block(change.value),
     !change.current &&
       ['set', 'unset', 'add'].includes(change.kind) &&
-      button('Restore', write(subject, change.kind, change)),
+      button('Restore', restoring(subject, change, now)),
   );
 
 /** @param {string} entity @param {string} attribute */
@@ -103,6 +111,7 @@ export function factSheet(entity, attribute) {
   const words = [`--limit=${lengths.history}`, '--', entity, attribute];
   const { data, error } = read('history', words, `history ${entity}\n${attribute}`);
   const subject = { entity, attribute, seen: seenFact(entity, attribute, data?.events ?? []) };
+  const now = data?.events.find(change => change.current);
   const newestFirst = data?.events.toSorted((a, b) => b.time.localeCompare(a.time));
   return sheet(
     'Fact',
@@ -110,7 +119,7 @@ export function factSheet(entity, attribute) {
     failure(error),
     data && presentValue(subject),
     group('History'),
-    newestFirst?.map(change => version(subject, change)),
+    newestFirst?.map(change => version(subject, change, now)),
     data?.more && more('Earlier', () => update(lengths, { history: lengths.history * 2 })),
     outcome(place),
   );
