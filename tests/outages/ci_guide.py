@@ -215,7 +215,10 @@ def first_run(project: Project) -> Run:
 
     assert f"job-{run.number}" in project.at_desk("strata history production commit")
     assert OUTPUT not in project.at_desk(f"strata op show deploy-{run.commit}")
-    assert "git ls-remote -- " not in (project.home / "trace").read_text(), "the job has probed the ledger's home"
+
+    # Only the question whether the remote is public may ask for its URL and its branches.
+    listings = re.findall(r"git ls-remote (\S+)", (project.home / "trace").read_text())
+    assert set(listings) <= {"--get-url", "--heads"}, f"the job has probed the ledger's home: {listings}"
     return run
 
 
