@@ -78,6 +78,8 @@ pin_counts_are() { # pin_counts_are HERE REMOTE
     done
     for task in 1 2 3 4 5; do strata cancel $task; done
     git branch strata/left-2-abc strata/task-2
+    # A commit that is older than a task cannot be its work, so the landed one must be new.
+    git commit -q --allow-empty -m Landed
     git branch strata/left-5-abc main
 
     try 0 clean --failed
