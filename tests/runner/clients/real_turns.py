@@ -171,7 +171,7 @@ class Gateway(Machine):
     def join(self, url: str) -> None:
         self.sh("git init -q . && touch QUEUE.md")
         self.sh(f"script -qec 'strata share {url} --name {self.name} --yes' /dev/null")
-        self.sh("script -qec 'strata init --agents --yes --wake' /dev/null")
+        self.sh("script -qec 'strata init --agents --yes' /dev/null")
 
     def call(self, method: str, **params: object) -> Any:
         body = json.dumps({"method": method, "params": params}).encode()
@@ -382,6 +382,8 @@ class Turns(unittest.TestCase):
         self.assertEqual(job["schedule"]["tz"], "Europe/Berlin")
 
     def test_a_woken_run_cannot_edit_the_memory(self) -> None:
+        self.addCleanup(self.box.sh, "script -qec 'strata init --agents --yes --no-wake' /dev/null")
+        self.box.sh("script -qec 'strata init --agents --yes --wake' /dev/null")
         self.box.sh("strata add 'note what Ida likes' --for main@box")
         self.box.hears()
         self.box.claims()
