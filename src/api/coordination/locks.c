@@ -7,6 +7,7 @@
 #include "api/coordination/lock_order.h"
 #include "api/internal/front_files.h"
 #include "api/internal/ledger_home.h"
+#include "base/util/text_scan.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -93,6 +94,52 @@ static int timed_out(strata *s, const strata_lock *l, uint64_t machine)
     return ST_TIMEOUT;
 }
 
+/* False: the lock is free, or was granted with `token` or later. */
+static bool is_held_before(strata *s, const char *name, uint64_t token, struct st_lease *lease)
+{
+    /* Nearly always nobody holds the name. The local rows tell that without a request to a cluster. */
+    if (st_ledger_peek(s->ledger) != ST_OK)
+        return false;
+
+    enum st_code code = st_lib_lease_get(s, ST_LEASE_LOCK, name, lease);
+    st_ledger_end(s->ledger);
+    if (code != ST_OK || !lease->held)
+        return false;
+
+    /* If the second read fails, the first one stands. */
+    (void)st_lib_lease_read(s, ST_LEASE_LOCK, name, lease);
+    return lease->token < token && st_ledger_lease_holds(s->ledger, lease);
+}
+
+/* A script may name a file as n.txt, as ./n.txt, or by its absolute path. The ledger has a lock for each of these,
+ * but they must exclude each other. STRATA_TIMEOUT: one of them was granted before `token`; *out names its holder. */
+static int check_other_spellings(strata *s, const char *name, uint64_t token, strata_lock *out)
+{
+    char root[STRATA_PATH_SIZE];
+    if (s->dir == NULL || !strata_work_tree(s->dir, root))
+        strcpy(root, ".");
+
+    struct st_str plain = st_str_of(name);
+    if (!st_take_text(&plain, "./"))
+        (void)st_take_text(&plain, st_path_in(root, "%s", "").text);
+
+    struct st_pathname dotted = st_path_in(".", "%s", plain.p);
+    struct st_pathname absolute = st_path_in(root, "%s", plain.p);
+    const char *spellings[] = {plain.p, dotted.text, absolute.text};
+    for (size_t i = 0; i < sizeof spellings / sizeof *spellings; i++) {
+        struct st_lease lease;
+        if (strcmp(spellings[i], name) == 0 || !is_held_before(s, spellings[i], token, &lease))
+            continue;
+        if (!st_lib_keep(s, &lease.name))
+            return st_lib_no_memory(s);
+
+        *out = lock_of(s, &lease);
+        s->has_outdated_file = true; /* its holder may be changing the file */
+        return timed_out(s, out, lease.machine);
+    }
+    return STRATA_OK;
+}
+
 static int await_lock(strata *s, const char *name, uint64_t ttl_ms, uint64_t wait_ms, uint64_t run,
                       strata_lock *out)
 {
@@ -114,6 +161,8 @@ static int await_lock(strata *s, const char *name, uint64_t ttl_ms, uint64_t wai
         if (code == STRATA_OK)
             code = st_lib_lease_read(s, ST_LEASE_LOCK, name, &lease);
     }
+    if (code == STRATA_OK)
+        code = check_other_spellings(s, name, UINT64_MAX, out);
     if (code == STRATA_OK && !st_lock_waiter_defers(&waiter, &lease))
         code = lock_ask(s, &lease, ttl_ms, run, &got);
     while (code == STRATA_OK && !got) {
@@ -137,6 +186,43 @@ static int await_lock(strata *s, const char *name, uint64_t ttl_ms, uint64_t wai
         return st_lib_no_memory(s);
     *out = lock_of(s, &lease);
     return got ? STRATA_OK : timed_out(s, out, lease.machine);
+}
+
+static int lock_command(strata *s, enum st_command_kind kind, const char *name, uint64_t token,
+                        uint64_t ttl_ms)
+{
+    struct st_ledger_result result;
+    int code = st_lib_ledger_open_for(s, "lock's name", name);
+    if (code != STRATA_OK)
+        return code;
+    struct st_command c = {
+        .kind = kind, .key = st_str_of(name), .lease = ST_LEASE_LOCK, .token = token};
+    if (kind == ST_CMD_LEASE_RENEW)
+        c.deadline = st_lib_deadline(s, ttl_ms);
+    code = st_lib_submit(s, &c, 1, &result);
+    if (code != STRATA_OK || result.verdict == ST_VERDICT_DONE || result.verdict == ST_VERDICT_SAME)
+        return code;
+    st_lib_fail(s, ST_CONFLICT, "%s is no longer yours: fencing token %llu is stale", name,
+                (unsigned long long)token);
+    st_lib_hint(s, "stop the work that needs this lock; your latest writes may be refused");
+    return ST_CONFLICT;
+}
+
+/* Two spellings of a name may be granted at nearly the same time. All grants have one order, so the later one yields. */
+static int take_lock(strata *s, const char *name, uint64_t ttl_ms, uint64_t wait_ms, uint64_t run,
+                     strata_lock *out)
+{
+    int code = await_lock(s, name, ttl_ms, wait_ms, run, out);
+    while (code == STRATA_OK) {
+        uint64_t token = out->token;
+        if (check_other_spellings(s, name, token, out) == STRATA_OK)
+            break;
+
+        code = lock_command(s, ST_CMD_LEASE_RELEASE, name, token, 0);
+        if (code == STRATA_OK)
+            code = await_lock(s, name, ttl_ms, 0, run, out);
+    }
+    return code;
 }
 
 bool st_grant_await_files(strata *s, uint64_t until_ms)
@@ -165,32 +251,12 @@ int strata_lock_acquire(strata *s, const char *name, uint64_t ttl_ms, uint64_t w
     const struct st_env *env = s->log.env;
     uint64_t until_ms = env->boot_ns(env->ctx) / ST_NS_PER_MS + MIN(wait_ms, ST_TERM_MS_MAX);
     s->has_outdated_file = false;
-    int code = await_lock(s, name, ttl_ms, wait_ms, run, out);
+    int code = take_lock(s, name, ttl_ms, wait_ms, run, out);
     while (code != STRATA_OK && st_grant_await_files(s, until_ms)) {
         uint64_t now_ms = env->boot_ns(env->ctx) / ST_NS_PER_MS;
-        code = await_lock(s, name, ttl_ms, until_ms - MIN(until_ms, now_ms), run, out);
+        code = take_lock(s, name, ttl_ms, until_ms - MIN(until_ms, now_ms), run, out);
     }
     return code;
-}
-
-static int lock_command(strata *s, enum st_command_kind kind, const char *name, uint64_t token,
-                        uint64_t ttl_ms)
-{
-    struct st_ledger_result result;
-    int code = st_lib_ledger_open_for(s, "lock's name", name);
-    if (code != STRATA_OK)
-        return code;
-    struct st_command c = {
-        .kind = kind, .key = st_str_of(name), .lease = ST_LEASE_LOCK, .token = token};
-    if (kind == ST_CMD_LEASE_RENEW)
-        c.deadline = st_lib_deadline(s, ttl_ms);
-    code = st_lib_submit(s, &c, 1, &result);
-    if (code != STRATA_OK || result.verdict == ST_VERDICT_DONE || result.verdict == ST_VERDICT_SAME)
-        return code;
-    st_lib_fail(s, ST_CONFLICT, "%s is no longer yours: fencing token %llu is stale", name,
-                (unsigned long long)token);
-    st_lib_hint(s, "stop the work that needs this lock; your latest writes may be refused");
-    return ST_CONFLICT;
 }
 
 int strata_lock_renew(strata *s, const char *name, uint64_t token, uint64_t ttl_ms)

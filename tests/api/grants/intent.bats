@@ -172,3 +172,13 @@ pending_count() { # pending_count FOLDER
     (cd a && strata lock MEMORY.md -- sh -c 'sed -i /Eve/d MEMORY.md; echo "- Water the plants." >>MEMORY.md')
     same "$(pending_count a) $(grep -c Eve a/MEMORY.md)" "0 0"
 }
+
+@test "a machine that spells the lock's file differently waits for the holder, and gets its edit" {
+    begin
+    try 0 -C a lock acquire count.txt
+    echo 41 >a/count.txt
+    run -115 under ./count.txt b "$COUNT"
+    has "$output" "count.txt is held by"
+    try 0 -C a unlock count.txt
+    gives 42 under ./count.txt b "$COUNT"
+}

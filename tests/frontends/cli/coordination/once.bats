@@ -740,6 +740,28 @@ commands() {
     try 112 lock db
 }
 
+@test "the spellings of a file's path exclude each other as locks" {
+    local names=(n ./n "$(pwd -P)/n") held wanted
+    for held in "${names[@]}"; do
+        try 0 lock acquire "$held"
+        for wanted in "${names[@]}"; do
+            STRATA_AGENT=bob try 115 lock "$wanted" -- true
+            has "$stderr" "$held is held by ann"
+        done
+        try 0 lock sub/n -- true
+        try 0 unlock "$held"
+    done
+
+    echo 0 >n
+    for i in {1..9}; do
+        "$STRATA" lock "${names[i % 3]}" --wait 60s -- sh -c 'v=$(cat n); sleep 0.02; echo $((v + 1)) >n' 3>&- &
+    done
+    wait
+    same "$(cat n)" 9
+    try 0 lock list
+    same "$output" ""
+}
+
 @test "acquire, renew, release: tokens only grow, a stale one does nothing" {
     use_fake_clock
     try 0 lock acquire db --ttl 1h --json
