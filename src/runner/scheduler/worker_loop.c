@@ -183,6 +183,17 @@ static int find_misplacement(struct worker *w, const char **why)
     return STRATA_OK;
 }
 
+/* The task waits for the answer. `why` is for the run's output. */
+static int ask_operator(struct worker *w, const char *question, const char *why, bool *must_wait)
+{
+    const strata_task_taken *task = &w->attempt.task;
+    int code = strata_task_ask(w->h->s, task->id, task->token, question);
+    *must_wait = code == STRATA_OK;
+    if (*must_wait)
+        work_show(w, RUN_WAITS, host_format(w->h, "%s; asks an operator", why));
+    return code;
+}
+
 /* Its agent would edit the user's checkout, and no check would run. Only the user knows its project. */
 static int await_channel(struct worker *w, bool *must_wait)
 {
@@ -198,11 +209,7 @@ static int await_channel(struct worker *w, bool *must_wait)
         "`strata rules --task %s --land BRANCH`, and then answer. With `--land none`, it edits "
         "your checkout.",
         why, task->id, task->id);
-    code = strata_task_ask(w->h->s, task->id, task->token, question);
-    *must_wait = code == STRATA_OK;
-    if (*must_wait)
-        work_show(w, RUN_WAITS, "has no landing rule; asks an operator");
-    return code;
+    return ask_operator(w, question, "has no landing rule", must_wait);
 }
 
 /* Otherwise an agent could have a further task do what its own rule forbids. */
@@ -222,11 +229,7 @@ static int await_restraints(struct worker *w, bool *must_wait)
                     "task's `%s`. Set that or turn it off with `strata rules --task %s`, and then "
                     "answer.",
                     adder, option, task->id);
-    code = strata_task_ask(w->h->s, task->id, task->token, question);
-    *must_wait = code == STRATA_OK;
-    if (*must_wait)
-        work_show(w, RUN_WAITS, "has a weaker rule than the task that added it; asks an operator");
-    return code;
+    return ask_operator(w, question, "has a weaker rule than the task that added it", must_wait);
 }
 
 static void warn(void *host, const char *sentence)
