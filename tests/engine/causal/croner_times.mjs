@@ -19,9 +19,10 @@ const HOUR = 3600;
 const DAY = 24 * HOUR;
 const SKIPPED = 77;
 // North and south, changes at midnight and by half an hour, odd offsets, and no change at all.
+// Node and the system have their own zone data. So if only one zone fails, check whether its rules have just changed.
 const ZONES = [
   'Europe/Berlin', 'Europe/Dublin', 'America/New_York', 'America/St_Johns', 'America/Santiago',
-  'America/Havana', 'Australia/Lord_Howe', 'Pacific/Chatham', 'Africa/Cairo', 'Asia/Kathmandu',
+  'Atlantic/Azores', 'Australia/Lord_Howe', 'Pacific/Chatham', 'Africa/Cairo', 'Asia/Kathmandu',
 ];
 
 if (!existsSync(`${directory}/node_modules/croner`)) {
