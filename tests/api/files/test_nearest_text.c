@@ -31,6 +31,7 @@ static const struct row {
     {"entries with a date", "M.md", "warm|dry|", "warm|dry|## 2027-01-04|warm|dry|", "warm|dry|## 2027-01-05|warm|dry|", MERGES, NULL, NULL},
     {"events", "l.jsonl", "{}|", "{}|{\"at\":1,\"ok\":true}|", "{}|{\"at\":2,\"ok\":true}|", MERGES, NULL, NULL},
     {"two values on one line", "s.json", "{\"a\": 1, \"b\": 1}|", "{\"a\": 2, \"b\": 1}|", "{\"a\": 1, \"b\": 2}|", MERGES, NULL, NULL},
+    {"the only key is replaced", "s.json", "{\"a\": 1}|", "{\"a\": 1, \"b\": 2}|", "{\"c\": 3}|", MERGES, "\"b\": 2|", NULL},
     {"the next ID", "t.json", "[{\"id\": 1, \"do\": \"pay\"}]|", "[{\"id\": 1, \"do\": \"pay\"}, {\"id\": 2, \"do\": \"cook\"}]|", "[{\"id\": 1, \"do\": \"pay\"}, {\"id\": 2, \"do\": \"mail the report\"}]|", MERGES, NULL, NULL},
     {"the save realigns the lines", "M.md", "a 1|b 2|c 3|", "a 1|b 2|c 3|paid 4|", "a   1|b   2|c   3|", MERGES, "paid 4|", NULL},
     {"the arrival realigns the lines", "M.md", "a 1|b 2|c 3|", "a    1|b    2|c    3|paid 4|", "a 1|b 2|c 3|tea 5|", MERGES, "paid 4|", NULL},
@@ -55,6 +56,7 @@ static const struct row {
     {"a job generates the file", "s.json", "{\"a\": 1, \"b\": 1, \"c\": 1}|", "{\"a\": 2, \"b\": 2, \"c\": 2}|", "{\"a\": 3, \"b\": 3, \"c\": 1}|", ST_NEAR_NEITHER, NULL, NULL},
     {"the file is rewritten", "M.md", "a|b|c|d|", "a|b|new|c|d|", "other|", ST_NEAR_NEITHER, NULL, NULL},
     {"a short file is replaced", "M.md", "- pictures|", "- pictures|- feeds|", "- publishing|", ST_NEAR_NEITHER, NULL, NULL},
+    {"broken JSON replaces a short file", "s.json", "{\"a\": 1}|", "{\"a\": 1, \"b\": 2}|", "{ broken|", ST_NEAR_NEITHER, NULL, NULL},
 
     {"both change a stamp", "M.md", "at 1|idle|", "at 2|idle|paid|", "at 3|idle|tea|", UNCLEAR, "paid|", NULL},
     {"both set one date", "M.md", "on 1 May|idle|", "on 2 May|idle|paid|", "on 2 May|idle|tea|", UNCLEAR, "paid|", NULL},
