@@ -42,7 +42,7 @@ static bool withholds_records(void *handle, const char *name, const struct st_gi
 {
     struct st_public_question question = {name, .probe = ST_PROBE_NEVER};
     if (remote != NULL) {
-        question.may_have_other_urls = !remote->is_plain;
+        question.may_have_other_urls = !remote->has_one_url;
         question.probe = ST_PROBE_IF_DUE;
     }
     return st_public_hold_find(handle, question).since_ms != 0;

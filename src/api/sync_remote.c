@@ -224,7 +224,7 @@ static int no_consent(struct round *r, const strata_sync_offer *offer, const cha
 
 static struct st_public_hold find_hold(struct round *r, enum st_public_probe probe)
 {
-    bool has_one_url = r->y.named ? r->y.config.is_plain : r->y.config.is_local;
+    bool has_one_url = r->y.named ? r->y.config.has_one_url : r->y.config.is_local;
     return st_public_hold_find(
         r->s, (struct st_public_question){r->y.remote, r->url, !has_one_url, probe});
 }

@@ -39,11 +39,13 @@ static void take_listing(struct st_str listing, const char *name, struct st_git_
 {
     out->is_listed = true;
     size_t url_count = 0;
-    bool has_push_url = false, has_rewriting = false, is_name_rewritten = false;
+    bool has_push_url = false, is_name_rewritten = false;
+    bool has_rewriting = false, has_push_rewriting = false;
     while (listing.n > 0) {
         struct st_str line = st_take_until(&listing, '\n');
         if (st_take_text(&line, "url.")) {
             has_rewriting = true;
+            has_push_rewriting |= st_text_find(line, ".pushinsteadof=") != NULL;
             is_name_rewritten |= st_text_has_prefix(st_str_of(name), st_take_last(&line, '='));
         } else if (st_take_text(&line, "GIT_AUTHOR_IDENT=")) {
             take_person(line, out->author);
@@ -63,7 +65,8 @@ static void take_listing(struct st_str listing, const char *name, struct st_git_
 
     if (has_push_url)
         out->url[0] = '\0';
-    out->is_plain = url_count == 1 && out->url[0] != '\0' && !has_rewriting;
+    out->has_one_url = url_count == 1 && out->url[0] != '\0' && !has_push_rewriting;
+    out->is_plain = out->has_one_url && !has_rewriting;
 
     const char *address = url_count > 0 ? out->url : name;
     out->is_local = st_git_address_is_path(address) && !is_name_rewritten;

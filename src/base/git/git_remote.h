@@ -20,6 +20,7 @@ struct st_git_remote {
     bool has_receive_pack;  /* remote.NAME.receivepack is set */
     bool has_helper;        /* remote.NAME.vcs is set */
     char url[ST_PATH_SIZE]; /* as configured; "" if a separate URL is configured for pushes */
+    bool has_one_url;       /* all fetches and pushes go to `push_url` */
     bool is_plain;          /* `url` is the only one, and no rule can rewrite it */
 
     /* Of Strata's commits. Unlike Git's other commands, `git fast-import` does not look them up. */

@@ -244,6 +244,19 @@ has_item() { # has_item FOLDER true|false
     is_public origin true
 }
 
+@test "a sync finds a public address behind a rule that rewrites all requests, or only pushes" {
+    begin_project
+    git -C a config "url.$URL.insteadOf" short:
+    git -C a remote set-url origin short:
+    try 4 -C a sync origin --yes
+    has "$stderr" "$URL is public"
+
+    git -C a config "url.$HUB.pushInsteadOf" short:
+    try 4 -C a sync origin --yes
+    has "$stderr" "$URL is public"
+    has_no_records
+}
+
 @test "a release names no file on a remote that has no answer" {
     turn_public
     put a/local-name.md 0
