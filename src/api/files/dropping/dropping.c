@@ -12,7 +12,6 @@
 #include "api/files/versions/readable_saves.h"
 #include "api/files/versions/save_sets.h"
 #include "api/files/versions/save_texts.h"
-#include "api/files/versions/save_write.h"
 #include "api/files/versions/stored_bytes.h"
 #include "engine/store/log/snapshot_file.h"
 
@@ -100,7 +99,7 @@ static int prepare_file(struct st_dropping *d, struct st_tracked *t)
         st_tracked_is_deleted(t) && !t->merge.is_dropped && is_old(d, t->presence.deleted_ms);
     if (code != STRATA_OK || !may_go || t->presence.is_wanted)
         return code;
-    if (st_log_is_ephemeral(&d->s->log) || !st_others_may_drop(d->s))
+    if (st_log_is_ephemeral(&d->s->log) || !st_lib_knows_replica(d->s, NULL))
         return STRATA_OK;
 
     d->has_recorded = true;

@@ -3,7 +3,6 @@
 
 #include "api/files/recording/gate.h"
 #include "api/files/versions/collecting.h"
-#include "api/files/versions/save_write.h"
 #include "api/files/versions/stored_bytes.h"
 #include "api/internal/home_repository.h"
 #include "base/os/file_mode.h"
@@ -58,7 +57,7 @@ int st_tracked_apply_past(struct st_tracked *t)
     bool is_binary = t->ops.count > 0 && st_pointer_parse_line(t->ops.list[0].op.value, &pointer);
 
     int code = STRATA_OK;
-    if (is_binary && st_others_may_drop(t->s)) {
+    if (is_binary && st_lib_knows_replica(t->s, NULL)) {
         t->is_screened = true; /* the bytes are shared already */
         code = st_tracked_store_bytes_again(t, pointer, &(bool){false});
     }

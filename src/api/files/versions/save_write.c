@@ -19,18 +19,6 @@ void st_tracked_collect_text(struct st_tracked *t, struct st_str text)
     t->save.checksum = st_text_checksum(text);
 }
 
-bool st_others_may_drop(strata *s)
-{
-    if (st_lib_begin(s) != STRATA_OK)
-        return false;
-
-    const strata_replica_info *replicas;
-    size_t count;
-    bool has_others = st_lib_replicas(s, &replicas, &count) == ST_OK && count > 1;
-    st_lib_end(s);
-    return has_others;
-}
-
 static bool changes_conflicts(const struct st_tracked *t)
 {
     for (size_t i = 0; i < t->conflicts.count; i++)

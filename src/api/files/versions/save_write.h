@@ -7,9 +7,6 @@
 /* Collects the edits that turn t->text into these lines. */
 void st_tracked_collect_text(struct st_tracked *t, struct st_str text);
 
-/* Whether another replica may lack old versions. */
-bool st_others_may_drop(strata *s);
-
 bool st_tracked_has_changes(const struct st_tracked *t);
 /* Adds all that belongs to the collected operations: merge edits, conflicts and the header. */
 int st_tracked_complete_ops(struct st_tracked *t);
