@@ -110,8 +110,15 @@ all_have() { # all_have 'WORD WORD' FOLDER...
     all_have "laptop middle server" a b
 }
 
+# A replica that has received all records before a drop does not learn of it. So only a command may fetch.
+forbid_pushes() { # forbid_pushes FOLDER
+    patiently dismiss_background
+    mkdir "$1/.git/strata/strong/git/background.lock"
+    git -C "$1" config remote.origin.receivepack false
+}
+
 @test "a replica that can fetch but not push keeps its bases" {
-    git -C b config remote.origin.receivepack false
+    forbid_pushes b
     for round in 1 2; do
         change b "1i- b$round"
         run ! strata -C b sync
@@ -122,6 +129,18 @@ all_have() { # all_have 'WORD WORD' FOLDER...
     git -C b config --unset remote.origin.receivepack
     syncs b a
     all_have "b2 b1 first firstdraftoftheplan middle last a1 a2" a b
+}
+
+@test "an unsent save of a replica that has fetched just before a drop merges with the second sync" {
+    forbid_pushes b
+    change b 1s/first/laptop/
+    change a s/last/server/
+    syncs a
+    run ! strata -C b sync
+    drop_online a
+    git -C b config --unset remote.origin.receivepack
+    syncs b a b a
+    all_have "laptop firstdraftoftheplan middle server" a b
 }
 
 @test "a replica that has pushed may drop, because the other one then keeps the base" {
