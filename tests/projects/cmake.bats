@@ -12,7 +12,7 @@ setup() {
     in_new_project
     echo build/ >.gitignore
     write CMakeLists.txt <<'END'
-cmake_minimum_required(VERSION 3.20)
+cmake_minimum_required(VERSION 4.4)
 project(shop C)
 enable_testing()
 
@@ -49,5 +49,5 @@ END
     all_lands_but_the_break done,done,failed "adds (Failed)"
 
     fresh_clone_passes
-    has "$output" "0 tests failed out of 3"
+    has "$output" "100% tests passed out of 3"
 }
