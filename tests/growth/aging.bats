@@ -102,7 +102,7 @@ adopted() {
     adopted w "mend the long part of the parser that reads the head of a file, number"
 
     valgrind --tool=callgrind --callgrind-out-file=unedited --log-file=log "$STRATA" -C w next
-    grep -q st_queue_file_write unedited
+    grep -q st_queue_file_patch unedited
     hasnt "$(grep -o 'st_task_list_read_sections\|st_plan_read' unedited)" st_
 
     echo "- [ ] one more" >>w/QUEUE.md
