@@ -53,6 +53,12 @@ end_clones() {
     patiently dismiss_background
 }
 
+# From then on, only the test's commands fetch and push there.
+forbid_background() { # forbid_background FOLDER
+    patiently dismiss_background
+    mkdir "$1/.git/strata/strong/git/background.lock"
+}
+
 patiently() { # patiently COMMAND...: a minute at least
     eventually "$@" || eventually "$@" || eventually "$@" || eventually "$@" || eventually "$@" || eventually "$@"
 }

@@ -184,6 +184,7 @@ now() {
 }
 
 @test "a replica that was away merges from its own base, and sends the result with its first sync" {
+    forbid_background b
     echo '- old' | tee a/untouched.md >a/edited.md
     seq -f '- line %g of a text that takes several records' 7000 >a/long.md
     syncs a b

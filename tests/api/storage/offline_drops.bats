@@ -112,8 +112,7 @@ all_have() { # all_have 'WORD WORD' FOLDER...
 
 # A replica that has received all records before a drop does not learn of it. So only a command may fetch.
 forbid_pushes() { # forbid_pushes FOLDER
-    patiently dismiss_background
-    mkdir "$1/.git/strata/strong/git/background.lock"
+    forbid_background "$1"
     git -C "$1" config remote.origin.receivepack false
 }
 
