@@ -35,7 +35,7 @@ struct st_edit_range {
 /* The first save that an update records. */
 struct st_file_writer {
     uint64_t content;  /* the checksum of the saved text; 0: there was no save */
-    uint64_t checksum; /* the same without its form, as the header of a save has it */
+    uint64_t checksum; /* of the update's latest save, as its header has it: without its form */
     uint64_t replaced; /* the checksum of what the file had before */
     char agent[ST_AGENT_SIZE_MAX + 1]; /* as a mark names it; "": not known */
     bool is_announced;                 /* by a hook */

@@ -75,3 +75,33 @@ with_view() {
     printf ' three' >&7
     same "$(cat .strata/views/aside/late-*)" "one two three"
 }
+
+# This replica has a save to record, and a line of another replica to write. The command runs just before that write.
+overtake_arrival() { # overtake_arrival COMMAND
+    echo first >N.md
+    strata track N.md
+    local other=$BATS_TEST_TMPDIR/other
+    mkdir "$other"
+    strata -C "$other" init --new --name other
+    strata -C "$other" merge-state "$PWD" --adopt
+    strata -C "$other" track N.md
+    strata -C "$other" append N.md theirs
+
+    # The kill leaves the arrived line for the update that finds the save.
+    STRATA_DIE_AT=files.replace run -137 "$STRATA_MORTAL" merge-state "$other"
+    echo one >>N.md
+    STRATA_DIE_AT=files.replace STRATA_THERE=$1 "$STRATA_MORTAL" status
+}
+
+@test "a line that is appended just before an arrival is written doubles no earlier line" {
+    overtake_arrival 'echo two >>N.md'
+    same "$(sort N.md | xargs)" "first one theirs two"
+    hasnt "$(strata pending --unseen)" "lacked changes"
+}
+
+@test "a writer that has read such a file just before the arrival removes no arrived line" {
+    overtake_arrival 'echo two >>N.md; cp N.md draft'
+    { cat draft; echo three; } >N.md
+    try 0 status
+    same "$(sort N.md | xargs)" "first one theirs three two"
+}
