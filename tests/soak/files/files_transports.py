@@ -177,7 +177,9 @@ class Cluster(Transport):
 
     def agree(self) -> bool:
         """A task that was ticked without a quorum shows `done?` until the cluster has accepted its end."""
-        if not super().agree():
+        # A new folder waits until it is quiet, and deletions wait with it. Under our slow clocks, that takes a minute.
+        has_waiting_folder = any(replica.read(".git/strata/views/new-folders") for replica in self.replicas)
+        if has_waiting_folder or not super().agree():
             return False
         return not any("done?" in (replica.read(QUEUE) or "") for replica in self.replicas)
 
