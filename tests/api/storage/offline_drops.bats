@@ -289,6 +289,7 @@ files_arrive() {
 }
 
 @test "an edit of a deleted file that is sent before the drop is known is pending until the next sync" {
+    forbid_background b
     disconnect b
     change b s/last/laptop/
     rm a/plan.md
