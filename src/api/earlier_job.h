@@ -12,10 +12,10 @@
 #include <stdint.h>
 
 /* Call both with the lock of `init`. */
-enum st_code st_job_remember(const char *state, struct st_fault *fault);
+[[nodiscard]] enum st_code st_job_remember(const char *state, struct st_fault *fault);
 /* Does nothing unless the replica is ephemeral, and the environment names another job. If it is
  * interrupted, the next call completes it. */
-enum st_code st_earlier_job_end(const char *dir, const char *state, uint32_t wait_ms,
-                                struct st_fault *fault);
+[[nodiscard]] enum st_code st_earlier_job_end(const char *dir, const char *state, uint32_t wait_ms,
+                                              struct st_fault *fault);
 
 #endif

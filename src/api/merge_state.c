@@ -16,7 +16,7 @@ static void take_slot(void *arg, const struct st_slot *slot)
     strata *s = arg;
     int fd = -1;
     /* If a heartbeat cannot be stored, the next one replaces it. */
-    st_heartbeat_beat(&s->log, slot, &fd);
+    (void)st_heartbeat_beat(&s->log, slot, &fd);
     if (fd >= 0)
         s->log.env->close(s->log.env->ctx, fd);
 }

@@ -36,12 +36,12 @@ struct st_ledger_sync {
 };
 
 /* sync_remote.c: strata_sync(), but without that notice. */
-int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_result *out,
-                struct st_ledger_sync *ledger);
+[[nodiscard]] int st_lib_sync(strata *s, const strata_sync_options *options,
+                              strata_sync_result *out, struct st_ledger_sync *ledger);
 
 /* sync_ephemeral.c: the same in an ephemeral clone, where it also records the job's edits. */
-int st_sync_ephemeral(strata *s, const strata_sync_options *options, strata_sync_result *out,
-                      struct st_ledger_sync *ledger);
+[[nodiscard]] int st_sync_ephemeral(strata *s, const strata_sync_options *options,
+                                    strata_sync_result *out, struct st_ledger_sync *ledger);
 
 /* sync_service.c: tells the service which remote the sync has selected. Lends the round's listing
  * if that shows nothing new, else NULL. */
@@ -49,7 +49,8 @@ const struct st_sync_listing *st_sync_service_follow(struct st_sync_service *ser
                                                      const struct st_sync *y);
 /* Once the records are sent: sends the service's heartbeat if one is due, and then looks at the others'.
  * `service` may be NULL. */
-int st_sync_exchange_heartbeats(strata *s, struct st_sync_service *service, struct st_sync *y);
+[[nodiscard]] int st_sync_exchange_heartbeats(strata *s, struct st_sync_service *service,
+                                              struct st_sync *y);
 
 /* sync_report.c: fills ends->report. It begins a read. */
 int st_sync_ends_report(strata *s, const char *remote, struct st_sync_ends *ends);

@@ -10,8 +10,9 @@ enum st_code st_lib_state_of(const char *dir, const char *state_dir, char out[ST
                              struct st_fault *fault);
 
 /* strata_init(). `replica` is 0, or that of ephemeral clones. `workspace` is 0, or the one to join unasked. */
-int st_init_state(const char *dir, const strata_init_options *options, uint64_t replica,
-                  uint64_t workspace, strata_init_result *result, strata_error *error);
+[[nodiscard]] int st_init_state(const char *dir, const strata_init_options *options,
+                                uint64_t replica, uint64_t workspace, strata_init_result *result,
+                                strata_error *error);
 #define ST_HINT_MOVE_FOR_JOBS                                                                      \
     "an operator can put it there with `strata coordinator move --to-remote REMOTE`"
 
@@ -25,10 +26,11 @@ int st_lib_pending(strata *s, uint64_t *count);
  * remote. If Git's references are unchanged, it starts no process and costs about 10 us. Call it
  * outside a read; it resets the arena. After a fault the caller may go on: the next call tries
  * again. */
-int st_sync_take_fetched(strata *s, bool *took);
+[[nodiscard]] int st_sync_take_fetched(strata *s, bool *took);
 /* The same for one remote, whether its references have changed or not. */
 struct st_git_fetched;
-int st_sync_take_fetched_from(strata *s, const char *remote, struct st_git_fetched *ledger);
+[[nodiscard]] int st_sync_take_fetched_from(strata *s, const char *remote,
+                                            struct st_git_fetched *ledger);
 /* The repository of the state directory, when that is in its usual place; else the one around dir. */
 bool st_lib_repository(const strata *s, const char *dir, char out[ST_PATH_SIZE]);
 

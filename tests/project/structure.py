@@ -74,7 +74,7 @@ WHICH_ENGINE = r"\b(?:st_remote_ledger_name|st_ledger_remote)\([^()]*\) [!=]= NU
 
 Sources = dict[str, str]  # by the path below src/
 DEFINITION = re.compile(r"^(?!static|typedef)[a-z_][^\n(;{}=]*?[ *\n](\w+)\([^;{]*\)\n\{", re.M)
-DECLARATION = re.compile(r"^(?!static|typedef)[a-z_][^\n(;{}=]*?[ *\n](\w+)\([^;{]*\);", re.M)
+DECLARATION = re.compile(r"^(?:\[\[nodiscard]] )?(?!static|typedef)[a-z_][^\n(;{}=]*?[ *\n](\w+)\([^;{]*\);", re.M)
 WEAK_DEFINITION = re.compile(r"^__attribute__\(\(weak\)\) [^(;]*?(\w+)\([^;{]*\)\n\{", re.M)
 COMMENT = re.compile(r"/\*.*?\*/")
 PROSE = re.compile(r"""/\*.*?\*/|'(?:\\.|[^'\\])+'|"(?:\\.|[^"\\])*\"""", re.S)
@@ -181,6 +181,7 @@ def can_fail() -> bool:
         {"api/files/saves/a.c": "st_files_append(s, &ops, &written);"},
         {"api/files/versions/a.c": "st_up();", "api/files/disk/b.c": function},
         {"api/files/saves/a.h": "int st_up(void);", "api/files/saves/b.c": function},
+        {"api/files/saves/a.h": "[[nodiscard]] int st_up(void);", "api/files/saves/b.c": function},
         {"api/tasks/a.c": "op.kind = ST_OP_EDIT;"},
         {"api/tasks/a.c": "if (st_remote_ledger_name(s) != NULL)"},
         {"runner/merge_queue/a.c": 'const char *argv[] = {"git", "push"};'},

@@ -17,6 +17,6 @@ extern const struct param param_hook_note;
 extern const struct param param_hook_tool;
 
 /* Writes the note that the two parameters name. False: it could not be written. */
-bool tool_note_write(struct action_call *call, const json_t *note);
+[[nodiscard]] bool tool_note_write(struct action_call *call, const json_t *note);
 
 #endif

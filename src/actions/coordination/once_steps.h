@@ -9,6 +9,6 @@ extern const struct param param_kept_output, param_kept_success;
 /* Ends a step whose result is empty. Returns `code`. */
 int once_answer_nothing(struct action_call *call, int code);
 /* Keeps the values of the two parameters above. kind: STRATA_OUTPUT_... Returns a code. */
-int once_keep_output(struct action_call *call, int kind, const char *name);
+[[nodiscard]] int once_keep_output(struct action_call *call, int kind, const char *name);
 
 #endif

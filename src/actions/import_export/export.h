@@ -23,8 +23,9 @@ struct export_counts {
 /* Writes what the query finds to out, and the counters if it asks for all entities of now. The
  * caller flushes and closes, and looks at ferror(). A negative code when reading fails. With `raw`,
  * CSV does not guard formulas. */
-int export_write(strata *s, enum import_format format, bool raw, const strata_fact_query *query,
-                 FILE *out, struct export_counts *counts);
+[[nodiscard]] int export_write(strata *s, enum import_format format, bool raw,
+                               const strata_fact_query *query, FILE *out,
+                               struct export_counts *counts);
 /* The same for all tasks, as beads has them; adds to the counts. */
 int export_beads(strata *s, FILE *out, struct export_counts *counts);
 /* The same for all data, with its history. */

@@ -285,6 +285,6 @@ struct import_writer {
     size_t written, records; /* so far: operations, records */
 };
 
-int import_write(struct import_writer *w);
+[[nodiscard]] int import_write(struct import_writer *w);
 
 #endif

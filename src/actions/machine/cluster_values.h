@@ -6,8 +6,8 @@
 #include "base/os/fault.h"
 
 json_t *cluster_read(const char *path); /* NULL: missing or damaged */
-enum st_code cluster_write(const char *path, const json_t *value, bool flush,
-                           struct st_fault *fault);
+[[nodiscard]] enum st_code cluster_write(const char *path, const json_t *value, bool flush,
+                                         struct st_fault *fault);
 /* A missing member is 0 or false. A number may be a decimal text, as etcd sends it. */
 uint64_t cluster_number(const json_t *object, const char *key);
 bool cluster_flag(const json_t *object, const char *key);

@@ -49,9 +49,9 @@ bool machine_is_named(const char *state_dir);
 /* ST_NOT_FOUND: it is in no cluster. ST_CONFLICT: the state directory is a copy of a machine's. */
 enum st_code machine_open(const char *state_dir, struct machine *m, struct st_fault *fault);
 /* Makes the private directory, and takes the config. The service sees it after machine_save(). */
-enum st_code machine_create(const char *state_dir, const char *id, json_t *config,
-                            struct machine *m, struct st_fault *fault);
-enum st_code machine_save(const struct machine *m, struct st_fault *fault);
+[[nodiscard]] enum st_code machine_create(const char *state_dir, const char *id, json_t *config,
+                                          struct machine *m, struct st_fault *fault);
+[[nodiscard]] enum st_code machine_save(const struct machine *m, struct st_fault *fault);
 /* Removes the keys, the member's data and the unit. Accepts a machine that failed to open. */
 void machine_forget(const struct machine *m);
 void machine_release(struct machine *m);

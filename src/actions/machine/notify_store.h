@@ -31,7 +31,8 @@ struct st_pathname notify_file(const struct page_link *link, json_int_t id, cons
 /* A new object; NULL: the file is missing or damaged. */
 json_t *notify_read(const char *path);
 /* Leaves room in the file, so that it can be written again on a full disk. */
-enum st_code notify_write(const char *path, const json_t *object, struct st_fault *fault);
+[[nodiscard]] enum st_code notify_write(const char *path, const json_t *object,
+                                        struct st_fault *fault);
 /* A new array, in the order of the numbers. */
 json_t *notify_targets(const struct page_link *link);
 

@@ -43,8 +43,8 @@ struct cluster_text roster_endpoint(const json_t *entry, unsigned port_index);
 /* It may be old; roster_replace() then fails. NULL: see the fault. */
 json_t *roster_fetch(strata *s, const struct machine *m, struct st_fault *fault);
 /* Stores a fetched and edited roster, and raises its version. ST_CONFLICT: fetch it again. */
-enum st_code roster_replace(strata *s, const struct machine *m, json_t *roster,
-                            struct st_fault *fault);
+[[nodiscard]] enum st_code roster_replace(strata *s, const struct machine *m, json_t *roster,
+                                          struct st_fault *fault);
 /* Fetches, edits and replaces until that succeeds, for some seconds or a longer `wait_ms`.
  * Returns the new roster, or NULL and a fault. */
 typedef enum st_code roster_edit(json_t *roster, const void *arg, struct st_fault *fault);

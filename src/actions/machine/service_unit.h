@@ -22,8 +22,8 @@ struct st_pathname service_unit_needed_file(const char *state_dir);
 json_t *service_unit_environment(enum unit_kind kind);
 /* Writes the unit for this command, then enables and starts it. A running service stays as it is.
  * ST_UNAVAILABLE: the unit is written, but its manager failed. */
-enum st_code service_unit_add(enum unit_kind kind, const char *state_dir, const char *const *argv,
-                              struct st_fault *fault);
+[[nodiscard]] enum st_code service_unit_add(enum unit_kind kind, const char *state_dir,
+                                            const char *const *argv, struct st_fault *fault);
 
 /* Appends the program and the arguments of the unit in this file, each with a NUL. */
 void service_unit_read_command(const char *path, struct st_buf *words);

@@ -50,7 +50,8 @@ bool run_recorder_begin(strata *s, struct run_recorder *recorder);
 /* Cheap; call it often. */
 void run_recorder_heartbeat(struct run_recorder *recorder);
 /* Completes the record, even if it cannot store it. */
-bool run_recorder_end(strata *s, struct run_recorder *recorder, const struct run_ending *ending);
+[[nodiscard]] bool run_recorder_end(strata *s, struct run_recorder *recorder,
+                                    const struct run_ending *ending);
 
 /* --- reading ---------------------------------------------------------------------------------- */
 

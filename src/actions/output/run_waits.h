@@ -26,14 +26,14 @@ struct run_wait {
 /* ends_ms is 0 if the fact has no such value. */
 struct run_wait run_wait_of(const strata_attribute *fact);
 /* With ends_ms 0, it removes the fact. */
-int run_wait_store(strata *s, const struct run_wait *wait);
+[[nodiscard]] int run_wait_store(strata *s, const struct run_wait *wait);
 /* Also visits waits that have ended. `visit` may not call the handle. */
 int run_waits_each(strata *s, int (*visit)(void *arg, const struct run_wait *wait), void *arg);
 
 /* Sets *out to a new list of the waits that last, each {"name", "reason", "until"}. */
 int run_waits_json(strata *s, json_t **out);
 /* Ends those waits. If there was one, it sets *has_ended. */
-int run_waits_end(strata *s, bool *has_ended);
+[[nodiscard]] int run_waits_end(strata *s, bool *has_ended);
 /* "no run of claude@desk starts an agent before TIME: REASON", for one of that list. */
 struct say_words run_wait_text(const json_t *wait);
 

@@ -25,12 +25,12 @@ int reach_run_begin(strata *s, uint64_t *run, int *fd);
 int reach_lock_acquire(strata *s, const char *name, uint64_t ttl_ms, uint64_t wait_ms, uint64_t run,
                        strata_lock *out);
 int reach_lock_renew(strata *s, const char *name, uint64_t token, uint64_t ttl_ms);
-int reach_lock_release(strata *s, const char *name, uint64_t token);
+[[nodiscard]] int reach_lock_release(strata *s, const char *name, uint64_t token);
 
 int reach_op_period_key(strata *s, const char *key, int per, const char *zone, uint64_t age_ms,
                         char out[STRATA_NAME_SIZE_MAX + 1]);
-int reach_output_part_put(strata *s, const char *key, uint64_t token, uint64_t number,
-                          struct st_str part);
+[[nodiscard]] int reach_output_part_put(strata *s, const char *key, uint64_t token, uint64_t number,
+                                        struct st_str part);
 int reach_output_part_get(strata *s, uint64_t token, uint64_t number, struct st_str *out);
 /* For a server, the request needs a term. If the operation is to run, *left_ms is what is left of it. */
 int reach_op_begin(strata *s, const strata_op_request *request, strata_op_answer *answer,
@@ -46,7 +46,7 @@ int reach_op_checked(strata *s, const char *key, const char *evidence, struct st
 int reach_op_get(strata *s, const char *key, strata_operation *out);
 
 /* strata_spend_settle() with STRATA_AMOUNT_NONE. */
-int reach_spend_make_unknown(strata *s, const char *key);
+[[nodiscard]] int reach_spend_make_unknown(strata *s, const char *key);
 /* From a server, the spend has only its key, state, unit and set_aside. */
 int reach_spend_get(strata *s, const char *key, strata_spend_visit *visit, void *arg);
 
@@ -88,10 +88,10 @@ int reach_task_checkpoint(strata *s, const char *id, uint64_t token, struct st_s
 int reach_task_limit_attempts(strata *s, const char *id, uint64_t attempts);
 
 int reach_task_not_now(strata *s, const char *id, uint64_t token, const char *why);
-int reach_task_set_aside(strata *s, const char *id, uint64_t token, const char **why);
+[[nodiscard]] int reach_task_set_aside(strata *s, const char *id, uint64_t token, const char **why);
 /* Only for a server; see actions/tasks/partial_work.h. */
 int reach_task_tell_partial(const char *id, uint64_t token, uint64_t elapsed_ms,
                             struct st_str message);
-int reach_task_finish(strata *s, const strata_task_end *end);
+[[nodiscard]] int reach_task_finish(strata *s, const strata_task_end *end);
 
 #endif

@@ -16,11 +16,11 @@ int job_run_step(struct action_call *call, enum job_step step,
                  int (*run)(struct action_call *call));
 
 /* Before an agent of `run` submits its own task with this result; see partial_work.h. */
-int job_record_partial(struct action_call *call, struct st_str result);
+[[nodiscard]] int job_record_partial(struct action_call *call, struct st_str result);
 
 /* strata_task_add(). A task from a run's agent inherits the channel of that agent's task, and the report marks it.
  * Under --hold-added, it waits for approval. */
-int job_add_task(struct action_call *call, const strata_task_new *task, char id[STRATA_TASK_SIZE],
-                 bool *existed);
+[[nodiscard]] int job_add_task(struct action_call *call, const strata_task_new *task,
+                               char id[STRATA_TASK_SIZE], bool *existed);
 
 #endif

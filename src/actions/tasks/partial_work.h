@@ -19,7 +19,8 @@
 struct st_str partial_work_find(struct st_str message);
 /* Does nothing unless the message says so. Call it before the task is submitted. `began_ms` is when the attempt
  * began, on the wall clock. */
-int partial_work_record(strata *s, const char *task, uint64_t began_ms, struct st_str message);
+[[nodiscard]] int partial_work_record(strata *s, const char *task, uint64_t began_ms,
+                                      struct st_str message);
 /* Points the task out in the report, if the message says so. Call it after each attempt. */
 void partial_work_remark(strata *s, const char *task, struct st_str message);
 /* Gives the dependents that lack it their dependency on each rest that is neither done nor cancelled.

@@ -45,7 +45,7 @@ void rules_file_compare_target(struct action_call *call, struct rules_file *file
 
 /* The parts of the action `rules`: --approve, --save, and the end of the listing. */
 int rules_file_approve(struct action_call *call);
-int rules_file_save(struct action_call *call);
+[[nodiscard]] int rules_file_save(struct action_call *call);
 /* Call it before any rule changes, so that a refusal changes nothing. */
 int rules_file_check_save(struct action_call *call);
 /* Sets *json to a new object, or to NULL if there is no file. */

@@ -44,7 +44,7 @@ enum st_code st_office_begin(struct st_office *o, struct st_fault *fault);
 /* If `code` is an error, passes it on and closes the state. */
 enum st_code st_office_end(struct st_office *o, int code, struct st_fault *fault);
 /* Receives what is staged in a directory; with `stage` NULL, the parcel. */
-int st_office_receive(struct st_office *o, const char *stage, struct st_str parcel);
+[[nodiscard]] int st_office_receive(struct st_office *o, const char *stage, struct st_str parcel);
 
 /* --- exchange_notes.c ------------------------------------------------------------------------- */
 
@@ -62,6 +62,7 @@ int st_transfer_branch(struct st_office *o, struct st_writer w, const struct st_
 int st_transfer_snapshot(struct st_office *o, const struct st_letter *theirs, struct st_letter *l,
                          struct st_buf *bytes);
 /* Stores the letter's part, and moves *got. After the last part, receives the files. */
-int st_transfer_store(struct st_office *o, const struct st_letter *l, struct st_transfer_mark *got);
+[[nodiscard]] int st_transfer_store(struct st_office *o, const struct st_letter *l,
+                                    struct st_transfer_mark *got);
 
 #endif

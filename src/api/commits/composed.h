@@ -30,10 +30,11 @@ struct st_composition {
 bool st_composed_read(const char *root, struct st_composition *out);
 /* Creates the repository in `root`, or adapts it to these members, and imports them. It also renews the copies of a
  * plain folder's files. */
-enum st_code st_composed_set_up(const char *root, const char *state_dir, const char *folder,
-                                const struct st_members *members, struct st_fault *fault);
+[[nodiscard]] enum st_code st_composed_set_up(const char *root, const char *state_dir,
+                                              const char *folder, const struct st_members *members,
+                                              struct st_fault *fault);
 /* Adds an import if a member's branch has moved. It does nothing during a move. */
-enum st_code st_composed_import(struct st_git *g);
+[[nodiscard]] enum st_code st_composed_import(struct st_git *g);
 
 /* The journal of a landing. Each member has its `tip` from before, and a `head` if the task changes it. */
 struct st_composed_move {
@@ -43,12 +44,13 @@ struct st_composed_move {
 };
 
 /* Flushes the journal. ST_CONFLICT: the target branch has left the base. */
-enum st_code st_composed_move_write(struct st_git *g, const struct st_composed_move *move);
+[[nodiscard]] enum st_code st_composed_move_write(struct st_git *g,
+                                                  const struct st_composed_move *move);
 /* ST_NOT_FOUND: no move is unfinished. */
 enum st_code st_composed_move_read(struct st_git *g, struct st_composed_move *out);
 /* If all members have landed, the target branch gets the result. In any case, imports go on. */
-enum st_code st_composed_move_end(struct st_git *g, const struct st_composed_move *move,
-                                  bool has_landed);
+[[nodiscard]] enum st_code
+st_composed_move_end(struct st_git *g, const struct st_composed_move *move, bool has_landed);
 
 /* --- composed_files.c ------------------------------------------------------------------------- */
 
@@ -65,8 +67,8 @@ enum st_code st_composed_copy_files(struct st_git *g, const char *folder,
 #define ST_COMPOSED_DRAFT "refs/strata-draft"
 void st_composed_add_data(struct st_buf *stream, struct st_str bytes);
 /* Runs that input, and moves no reference. */
-enum st_code st_composed_commit(struct st_git *g, struct st_buf *stream,
-                                char commit[ST_OBJECT_ID_SIZE]);
+[[nodiscard]] enum st_code st_composed_commit(struct st_git *g, struct st_buf *stream,
+                                              char commit[ST_OBJECT_ID_SIZE]);
 
 /* Finds the newest import that `revision` has. */
 enum st_code st_composed_find_base(struct st_git *g, const char *revision,

@@ -13,13 +13,14 @@
 void st_git_span_count(struct st_git *g, strata_span *span);
 
 /* Makes a commit with the files of `span->to`, on top of `span->from`. */
-enum st_code st_git_span_as_commit(struct st_git *g, const strata_span *span, const char *message,
-                                   char commit[ST_OBJECT_ID_SIZE]);
+[[nodiscard]] enum st_code st_git_span_as_commit(struct st_git *g, const strata_span *span,
+                                                 const char *message,
+                                                 char commit[ST_OBJECT_ID_SIZE]);
 /* Makes a commit of all that the work tree at g->cwd has, and that Git does not ignore. */
-enum st_code st_git_snapshot(struct st_git *g, char commit[ST_OBJECT_ID_SIZE]);
+[[nodiscard]] enum st_code st_git_snapshot(struct st_git *g, char commit[ST_OBJECT_ID_SIZE]);
 /* The same, but of the files that Git does not track it takes only `paths`, each with a NUL behind it. */
-enum st_code st_git_snapshot_of(struct st_git *g, struct st_str paths, const char *message,
-                                char commit[ST_OBJECT_ID_SIZE]);
+[[nodiscard]] enum st_code st_git_snapshot_of(struct st_git *g, struct st_str paths,
+                                              const char *message, char commit[ST_OBJECT_ID_SIZE]);
 
 /* Puts the newest span first. ST_NOT_FOUND: the repository lacks a commit. */
 enum st_code st_git_spans_sort(struct st_git *g, strata_span *spans, size_t count);
@@ -35,13 +36,13 @@ struct st_git_revert {
 
 /* Makes one commit on top of the base that reverts all spans. g->cwd is the top of a work tree.
  * ST_CONFLICT: later changes are in the way. ST_EXISTS: the base has none of the spans' changes. */
-enum st_code st_git_revert(struct st_git *g, struct st_git_revert *revert);
+[[nodiscard]] enum st_code st_git_revert(struct st_git *g, struct st_git_revert *revert);
 
 /* After a rebase or an amend, no branch leads to the commits that the records name. These references keep
  * them from `git gc`. Each is named after its commit. */
 #define ST_GIT_KEPT "refs/strata-changes/"
 
 /* Makes such a reference, and removes those of the commit's ancestors. So one is left for each rewrite. */
-bool st_git_keep(struct st_git *g, const char *commit);
+[[nodiscard]] bool st_git_keep(struct st_git *g, const char *commit);
 
 #endif

@@ -13,13 +13,13 @@
 #include "base/git/git.h"
 
 /* Adds the current stashes of others to the list. *has_any: there are some. */
-enum st_code st_git_stashes_note(struct st_git *g, const char *tree, bool *has_any);
+[[nodiscard]] enum st_code st_git_stashes_note(struct st_git *g, const char *tree, bool *has_any);
 /* ST_CONFLICT: the commit has the edits of a listed stash. If that was popped, it is stored again. */
 enum st_code st_git_refuse_stashed(struct st_git *g, const char *tree, const char *commit,
                                    const char *target);
 /* After an attempt: stores again what it has popped, and drops the others from the list. Appends to
  * `vanished` a line with the id of each stash of the operator that is gone, and could not be stored again. */
-enum st_code st_git_stashes_settle(struct st_git *g, const char *tree, const char *target,
-                                   struct st_buf *vanished);
+[[nodiscard]] enum st_code st_git_stashes_settle(struct st_git *g, const char *tree,
+                                                 const char *target, struct st_buf *vanished);
 
 #endif

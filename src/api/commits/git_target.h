@@ -29,7 +29,7 @@ bool st_git_target_fetch_pin(struct st_git *g, const struct st_git_target *targe
                              const char *commit);
 /* Git LFS uploads its objects in a hook. So a push without hooks needs this first. Does nothing in a
  * repository without such objects. */
-enum st_code st_git_push_large_files(struct st_git *g, const char *common_dir, const char *remote,
-                                     const char *commit);
+[[nodiscard]] enum st_code st_git_push_large_files(struct st_git *g, const char *common_dir,
+                                                   const char *remote, const char *commit);
 
 #endif

@@ -72,15 +72,15 @@ struct st_claim_end {
  * may be faster. STRATA_TIMEOUT: none is free; STRATA_CONFLICT: the only name given is done or
  * failed. term_ms 0: ST_TASK_TERM_MS. run: from strata_run_begin(), or 0.
  */
-int st_claims_take(strata *s, const char *const *names, size_t count, size_t wanted,
-                   uint64_t term_ms, uint64_t run, struct st_claim *out);
+[[nodiscard]] int st_claims_take(strata *s, const char *const *names, size_t count, size_t wanted,
+                                 uint64_t term_ms, uint64_t run, struct st_claim *out);
 
 /* For a resumed request: the claim that it had taken before its interruption. STRATA_NOT_FOUND, without
  * an error in the handle: there is none. STRATA_OUTCOME_UNKNOWN: it has ended since. */
 int st_claims_taken_earlier(strata *s, struct st_claim *out);
 /* Ends the current claim and takes the next, in one entry. */
-int st_claims_take_over(strata *s, const char *name, uint64_t term_ms, uint64_t run,
-                        struct st_claim *out);
+[[nodiscard]] int st_claims_take_over(strata *s, const char *name, uint64_t term_ms, uint64_t run,
+                                      struct st_claim *out);
 /* Whether the claim is held here and now. */
 bool st_claims_holds(strata *s, const struct st_lease *lease);
 /* Records the lapses that are due. Then lists the claims that the ledger counts as held. */
@@ -98,20 +98,21 @@ int st_claims_kept(strata *s, const char *name, struct st_claim_kept *out);
 int st_claims_position(strata *s, const char *name, uint64_t *position);
 
 /* STRATA_CONFLICT, with the reason: the token is not the current one, or it has an outcome. */
-int st_claims_renew(strata *s, const char *name, uint64_t token, uint64_t term_ms);
-int st_claims_release(strata *s, const char *name, uint64_t token);
+[[nodiscard]] int st_claims_renew(strata *s, const char *name, uint64_t token, uint64_t term_ms);
+[[nodiscard]] int st_claims_release(strata *s, const char *name, uint64_t token);
 /* The same for a claim that has lapsed, so that its next holder finds no lapse. It stores `checkpoint`. */
-int st_claims_release_lapsed(strata *s, const char *name, uint64_t token, struct st_str checkpoint);
+[[nodiscard]] int st_claims_release_lapsed(strata *s, const char *name, uint64_t token,
+                                           struct st_str checkpoint);
 /* Stores the text (UTF-8, at most ST_CLAIM_TEXT_SIZE_MAX bytes) and restarts the term, also of
  * a claim that has lapsed. */
 #define ST_TERM_UNTOUCHED UINT64_MAX
-int st_claims_checkpoint(strata *s, const char *name, uint64_t token, const char *text, size_t size,
-                         uint64_t term_ms);
-int st_claims_finish(strata *s, const struct st_claim_end *end);
+[[nodiscard]] int st_claims_checkpoint(strata *s, const char *name, uint64_t token,
+                                       const char *text, size_t size, uint64_t term_ms);
+[[nodiscard]] int st_claims_finish(strata *s, const struct st_claim_end *end);
 /* Frees a claim that is done or failed. STRATA_CONFLICT: an agent holds it. */
-int st_claims_reopen(strata *s, const char *name, const char *reason);
+[[nodiscard]] int st_claims_reopen(strata *s, const char *name, const char *reason);
 /* The same, but only if this is still its token. */
-int st_claims_reopen_at(strata *s, const char *name, uint64_t token);
+[[nodiscard]] int st_claims_reopen_at(strata *s, const char *name, uint64_t token);
 
 /* Visits the claims that are not yet copied, as st_claim_uncopied_each() does. The visitor must not
  * call the handle. */

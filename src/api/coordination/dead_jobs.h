@@ -9,6 +9,6 @@
 #include "api/handle/handle.h"
 
 /* Lets their leases lapse, and puts their operations in doubt. The ledger is open. Resets the arena. */
-int st_dead_jobs_record(strata *s);
+[[nodiscard]] int st_dead_jobs_record(strata *s);
 
 #endif

@@ -21,11 +21,11 @@ int st_lib_ledger_open_writable(strata *s);
 /* Passes on the result of a call of the ledger. Its fault becomes the handle's error. */
 int st_lib_ledger_code(strata *s, enum st_code code);
 /* st_ledger_submit() in the name of the handle's agent and incarnation. With s->grant_hooks, the files follow. */
-int st_lib_submit(strata *s, struct st_command *commands, size_t count,
-                  struct st_ledger_result *results);
+[[nodiscard]] int st_lib_submit(strata *s, struct st_command *commands, size_t count,
+                                struct st_ledger_result *results);
 /* The same without the files. */
-int st_lib_submit_plain(strata *s, struct st_command *commands, size_t count,
-                        struct st_ledger_result *results);
+[[nodiscard]] int st_lib_submit_plain(strata *s, struct st_command *commands, size_t count,
+                                      struct st_ledger_result *results);
 
 /* Files come later in the order of folders, so api/grants/grants.c supplies these. */
 struct st_grant_hooks {
@@ -50,7 +50,7 @@ int st_lib_confirm(strata *s);
 int st_lib_refresh(strata *s, uint64_t age_ms);
 /* For upkeep that st_lib_reaches() has refused. True: the ledger is on a Git remote, and the background
  * process will do it. */
-bool st_lib_leave_upkeep(strata *s);
+[[nodiscard]] bool st_lib_leave_upkeep(strata *s);
 /* Whether a lease's holder is this handle's agent. Agents are named after their directory, so two clones
  * have namesakes. In a cluster, one agent may use several machines. */
 bool st_lib_is_caller(strata *s, const char *holder, bool is_here);
@@ -108,7 +108,7 @@ struct st_request {
 void st_request_add(struct st_request *r, struct st_command c);
 /* Adds the lapse or rearm that must precede a request for this lease, if there is one. */
 void st_request_expire(strata *s, struct st_request *r, const struct st_lease *lease);
-int st_request_submit(strata *s, struct st_request *r);
+[[nodiscard]] int st_request_submit(strata *s, struct st_request *r);
 /* The end of a term that begins now. */
 struct st_deadline st_lib_deadline(strata *s, uint64_t term_ms);
 

@@ -10,15 +10,17 @@ int st_operation_look(strata *s, const char *key, strata_operation *out,
                       struct st_operation *known);
 /* The same, but if the executor is dead, first records its lapse and sets *lapsed. If it had
  * started, the operation is then in doubt. */
-int st_operation_update(strata *s, const char *key, strata_operation *out,
-                        struct st_operation *known, bool *lapsed);
+[[nodiscard]] int st_operation_update(strata *s, const char *key, strata_operation *out,
+                                      struct st_operation *known, bool *lapsed);
 /* ST_RUN_ENDED also if it has no run. */
 enum st_run_state st_operation_run(strata *s, const struct st_operation *o);
 /* Submits a command that takes the executor for dead. If that rests on the loss of its machine, and
  * the machine is back, nothing is recorded. */
-int st_operation_submit_over(strata *s, const struct st_operation *known, struct st_command c);
+[[nodiscard]] int st_operation_submit_over(strata *s, const struct st_operation *known,
+                                           struct st_command c);
 /* strata_op_start() and strata_op_report() in one entry, without a result. It closes `executor` on success. */
-int st_operation_commit_granted(strata *s, const char *key, uint64_t token, int executor);
+[[nodiscard]] int st_operation_commit_granted(strata *s, const char *key, uint64_t token,
+                                              int executor);
 /* Copies an operation into the arena. `alive`: its executor lives. False: out of memory. */
 bool st_operation_for_caller(strata *s, const struct st_operation *from, bool alive,
                              strata_operation *out);
@@ -34,7 +36,7 @@ struct st_command st_operation_description(const struct st_command *propose, str
 void st_operation_output_remove(const strata *s, const char *key);
 
 /* ledger_texts.c. If the key has a text already, that stays. */
-int st_ledger_text_put(strata *s, const char *key, struct st_str text);
+[[nodiscard]] int st_ledger_text_put(strata *s, const char *key, struct st_str text);
 /* Lends the text, as last received. Empty: there is none. */
 int st_ledger_text_get(strata *s, const char *key, struct st_str *out);
 

@@ -14,10 +14,10 @@
 
 /* After the report has failed with `code`. A saved result may still reach the ledger, so the error
  * then becomes STRATA_OUTCOME_UNKNOWN. With another engine, it only returns `code`. */
-int st_unsent_result_save(strata *s, const struct st_command *report, int code);
+[[nodiscard]] int st_unsent_result_save(strata *s, const struct st_command *report, int code);
 void st_unsent_result_forget(strata *s, uint64_t token);
 /* Reports them and the notes of unstarted.h, and returns whether some are left. Keeps the handle's error.
  * Needs an open ledger. */
-bool st_unsent_results_send(strata *s);
+[[nodiscard]] bool st_unsent_results_send(strata *s);
 
 #endif

@@ -16,7 +16,7 @@
 bool st_unstarted_may_free(const struct st_head *h, const struct st_operation *o);
 
 /* Frees the key of a grant that no caller has got. False: it stays, as an earlier run may be in doubt. */
-bool st_unstarted_free(strata *s, uint64_t token);
+[[nodiscard]] bool st_unstarted_free(strata *s, uint64_t token);
 
 enum st_unstarted_outcome { ST_UNSTARTED_NONE, ST_UNSTARTED_SENT, ST_UNSTARTED_LEFT };
 /* Acts on all notes, and removes them. Keeps the handle's error. Needs an open ledger. */

@@ -28,7 +28,7 @@ int st_background_lock(strata *s);
 #define ST_NOTE_FAILING "failing" /* since then, the remote has not served the process */
 void st_background_note(strata *s, const char *note);
 /* False: there was no such note. */
-bool st_background_remove_note(strata *s, const char *note);
+[[nodiscard]] bool st_background_remove_note(strata *s, const char *note);
 /* 0: never. */
 uint64_t st_background_noted_ms(strata *s, const char *note);
 /* The last call of st_lease_renew_later(), by any process. */

@@ -21,13 +21,14 @@ struct st_drafts {
 };
 void st_drafts_release(struct st_drafts *drafts);
 /* Returns when the remote has the first `count` drafts. If it has to push, it pushes all. */
-int st_drafts_push(strata *s, struct st_drafts *drafts, uint64_t count);
+[[nodiscard]] int st_drafts_push(strata *s, struct st_drafts *drafts, uint64_t count);
 /* writing.c: st_lib_append() without a check of the caller. A draft gets no dot. */
-int st_lib_append_or_draft(strata *s, struct st_record *r, unsigned flags,
-                           struct st_drafts *drafts);
+[[nodiscard]] int st_lib_append_or_draft(strata *s, struct st_record *r, unsigned flags,
+                                         struct st_drafts *drafts);
 
 /* Like st_log_append(), but it releases the append lock until the remote has answered. `drafts` may be NULL. */
-enum st_code st_ephemeral_append(strata *s, struct st_record *r, struct st_drafts *drafts);
+[[nodiscard]] enum st_code st_ephemeral_append(strata *s, struct st_record *r,
+                                               struct st_drafts *drafts);
 /* The name of the job that wrote the record, or else of its replica. Lent. */
 const char *st_lib_author_name(strata *s, const struct st_record *r);
 

@@ -129,8 +129,9 @@ struct task_import {
 
 /* Like strata_task_import(), but all items are new, and the caller has taken their numbers.
  * entities[i] is "#57". An unknown dependency holds its task. */
-int st_task_import_as(strata *s, const strata_task_item *items, size_t count,
-                      const char (*entities)[ST_NUMBERED_SIZE + 1], strata_task_imported *out);
+[[nodiscard]] int st_task_import_as(strata *s, const strata_task_item *items, size_t count,
+                                    const char (*entities)[ST_NUMBERED_SIZE + 1],
+                                    strata_task_imported *out);
 
 /* The slot that has the item with this key, or else a free one. */
 struct imported **st_import_slot(const struct task_import *m, const char *key);
@@ -173,11 +174,12 @@ void st_import_add_link(struct task_import *m, enum st_op_kind kind, const char 
 const char *st_import_target_of(struct task_import *m, const char *key);
 
 /* Writes the operations that were collected, if any. `new_count` tasks get their numbers by it. */
-int st_import_write_record(struct task_import *m, uint32_t new_count, struct st_record *r);
+[[nodiscard]] int st_import_write_record(struct task_import *m, uint32_t new_count,
+                                         struct st_record *r);
 /* Writes them if a task with so many links may not fit into the same record. */
-int st_import_make_room(struct task_import *m, size_t link_count);
+[[nodiscard]] int st_import_make_room(struct task_import *m, size_t link_count);
 /* Writes them if no further operation fits. */
-int st_import_write_if_full(struct task_import *m);
+[[nodiscard]] int st_import_write_if_full(struct task_import *m);
 
 /* --- task_import_stored.c; within a read ------------------------------------------------------ */
 
@@ -200,11 +202,11 @@ bool st_import_is_settled(const struct st_task_version *version);
 /* Reads the known tasks, and matches the items that no key has found. */
 int st_import_match_lines(struct task_import *m);
 /* Once the new tasks have their numbers. */
-int st_import_merge(struct task_import *m);
+[[nodiscard]] int st_import_merge(struct task_import *m);
 int st_import_pass_to_heirs(struct task_import *m);
 int st_import_guard_doubles(struct task_import *m);
 int st_import_break_cycles(struct task_import *m);
-int st_import_write_tasks(struct task_import *m);
+[[nodiscard]] int st_import_write_tasks(struct task_import *m);
 
 /* Of task_import_match.c: these call `visit` for each heir, or each double, of each task of the plan. False: out
  * of memory. */
@@ -222,9 +224,9 @@ int st_import_add_inherited(struct task_import *m, const struct merged_task *hei
 
 int st_import_check_text(const struct task_import *m);
 /* Writes the parts of the common text that differ. Within a read, once the tasks have numbers. */
-int st_import_write_text(struct task_import *m);
+[[nodiscard]] int st_import_write_text(struct task_import *m);
 /* After the tasks, so that the plan counts as imported only when it is whole. */
-int st_import_write_digest(struct task_import *m);
+[[nodiscard]] int st_import_write_digest(struct task_import *m);
 /* The value of `in_plan` that an item must get; "" if it has it, or needs none. It lives as long as
  * the import. */
 int st_import_new_place(struct task_import *m, size_t item, struct st_str *place);

@@ -11,7 +11,7 @@ int st_init_ephemeral(const char *dir, const strata_init_options *options,
 
 /* Sends a job's edits of shared files as its sync would, without receiving first. Fails if one stays unsent.
  * Does nothing in a lasting clone, or in a linked worktree. Accepts NULL. */
-int st_job_send_edits(strata *s);
+[[nodiscard]] int st_job_send_edits(strata *s);
 
 /* Also accepts NULL. */
 bool st_clone_is_ephemeral(const strata *s);

@@ -37,7 +37,7 @@ enum st_code st_followed_links_begin(const char *root, const struct st_followed_
                                      size_t count, struct st_fault *fault);
 /* Makes a link, or gives it another target. Creates a missing target. It can be run again after a crash.
  * If a real folder has the name, that is DELETED. So first copy its files, under the lock of the worktree. */
-int st_followed_link_make(strata *s, const char *name, const char *target);
+[[nodiscard]] int st_followed_link_make(strata *s, const char *name, const char *target);
 /* Visits the listed links. Each target is a real path, and may be missing. */
 void st_followed_links_each(const char *root,
                             void (*visit)(void *arg, const struct st_followed_link *link),

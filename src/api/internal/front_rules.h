@@ -32,9 +32,9 @@ int st_rules_approved_text(strata *s, const char **text);
 bool st_rules_file_sets(const strata *s, const char *name);
 /* Replaces the approval. `rules` has the texts that `text` sets, and NULL for the others. `text` NULL: the
  * file is gone. The caller has made sure that an operator asks. */
-int st_rules_approve(strata *s, const char *text, const strata_landing_change *rules);
+[[nodiscard]] int st_rules_approve(strata *s, const char *text, const strata_landing_change *rules);
 /* Removes this machine's own texts of the workspace's rule, which would hide later changes of the file. */
-int st_rules_drop_local(strata *s);
+[[nodiscard]] int st_rules_drop_local(strata *s);
 
 /* What one scope of the rules had, and this machine lacks in this clone. It is only an offer, which an operator may pass
  * to strata_landing_rule_set(). */
@@ -54,7 +54,7 @@ struct st_earlier_rule {
 int st_earlier_rule_find(strata *s, const char *channel, const char *task, struct st_arena *texts,
                          struct st_earlier_rule *out);
 /* Stores the texts of the workspace's rule in the log, as an offer for other machines. They must have no secret. */
-int st_rules_publish(strata *s, const strata_landing_change *rule);
+[[nodiscard]] int st_rules_publish(strata *s, const strata_landing_change *rule);
 
 /* An approval that ends with this process. It begins zeroed. */
 struct st_run_approval {

@@ -48,7 +48,7 @@ bool st_path_is_excepted(strata *s, const char *path);
 /* The same by the repository at `root`, which needs no workspace. */
 bool st_repository_excepts(const char *root, const char *path);
 /* For the workspace that the repository is about to get. False: see errno. */
-bool st_repository_add_exception(const char *root, const char *name);
+[[nodiscard]] bool st_repository_add_exception(const char *root, const char *name);
 /* Whether a replica that tracks its directory has a view in this file below the top. */
 bool st_path_is_shared_view(strata *s, const char *path);
 /* For the base, our and their plain text in a merge of this file below the top. If it is the queue of a shared
@@ -57,7 +57,7 @@ bool st_path_is_shared_view(strata *s, const char *path);
 int st_shared_queue_kept_side(strata *s, const char *path, const struct st_str texts[3],
                               bool *omits_branch);
 /* Creates this file below the top if it is missing, and never through a symbolic link. */
-int st_file_create_empty(strata *s, const char *path);
+[[nodiscard]] int st_file_create_empty(strata *s, const char *path);
 
 struct st_stored_file {
     bool was_created, is_deleted, is_executable;

@@ -19,10 +19,11 @@ struct st_dropped_versions {
 
 /* As strata_archive(). Unless `versions` is NULL, it also drops the versions of files of that age.
  * STRATA_CONFLICT, even with `force`: another replica runs a release that cannot follow that. */
-int st_archive_run(strata *s, const strata_archive_options *options,
-                   struct st_dropped_versions *versions, strata_archived *out);
+[[nodiscard]] int st_archive_run(strata *s, const strata_archive_options *options,
+                                 struct st_dropped_versions *versions, strata_archived *out);
 /* As strata_archive_rule_set(). The released structs cannot grow, so they lack this setting. */
-int st_archive_rule_set(strata *s, const strata_archive_rule *rule, bool drops_versions);
+[[nodiscard]] int st_archive_rule_set(strata *s, const strata_archive_rule *rule,
+                                      bool drops_versions);
 bool st_archive_rule_drops_versions(strata *s);
 
 /* The time from one run of the rule to the next. */
@@ -31,9 +32,9 @@ uint64_t st_archive_rule_pause_ms(strata *s, const strata_archive_rule *rule);
 /* The default rule has the default age, and keeps all history. It is not wanted if this replica has a rule,
  * an operator has turned that off, or the clone is ephemeral. */
 bool st_archive_default_is_wanted(strata *s);
-int st_archive_default_add(strata *s);
+[[nodiscard]] int st_archive_default_add(strata *s);
 /* An operator's rule stays. */
-int st_archive_default_remove(strata *s);
+[[nodiscard]] int st_archive_default_remove(strata *s);
 
 /* A smaller history is not worth an operator's attention. Bytes. */
 #define ST_LARGE_HISTORY_SIZE_MIN 1000000

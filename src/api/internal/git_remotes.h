@@ -26,6 +26,6 @@ void st_remote_ledger_replace_background(strata *s);
 /* Removes Strata's refs whose commits are gone (git_repair.h). Starts Git only if something has changed. */
 void st_clone_check_refs(strata *s);
 /* Looks at all objects. Returns whether it has removed anything. */
-bool st_clone_repair_refs(strata *s);
+[[nodiscard]] bool st_clone_repair_refs(strata *s);
 
 #endif

@@ -19,7 +19,7 @@ void st_home_repository_leave(const char *root);
 bool st_home_repository_is_users(const char *root);
 /* Adds the guard or the note, unless that is done. Neither 0.10.0 nor a plain `share` notes that it has created the
  * repository, so its history decides. Returns whether it has added the guard. */
-bool st_home_repository_settle(const char *root);
+[[nodiscard]] bool st_home_repository_settle(const char *root);
 /* Does that if the workspace is shared with `--clients`, and gives a notice of a new guard. */
 void st_home_repository_upgrade(strata *s);
 

@@ -77,7 +77,8 @@ struct st_import_merge {
 };
 
 /* As strata_task_import_plan(), but it ignores plan->tell and plan->keep_started. */
-int st_task_import_merging(strata *s, const strata_import_plan *plan,
-                           const struct st_import_merge *options, strata_task_imported *out);
+[[nodiscard]] int st_task_import_merging(strata *s, const strata_import_plan *plan,
+                                         const struct st_import_merge *options,
+                                         strata_task_imported *out);
 
 #endif

@@ -31,7 +31,7 @@ struct st_landing_bypass {
 /* Opens the one such case of this task in `pending`, or adds the commits to it. */
 int st_landing_bypass_open(strata *s, const struct st_landing_bypass *bypass);
 /* The caller must have made sure that a person asks for this. */
-int st_landing_bypass_close(strata *s, const char *id, bool *was_open);
+[[nodiscard]] int st_landing_bypass_close(strata *s, const char *id, bool *was_open);
 int st_landing_bypass_each(strata *s,
                            int (*visit)(void *arg, const struct st_landing_bypass *bypass),
                            void *arg);

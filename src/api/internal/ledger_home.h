@@ -30,7 +30,7 @@ struct st_move_warning {
 struct st_move_warning st_move_warning_get(strata *s, const char *remote);
 
 /* Writes ST_LEDGER_FILE if the ledger is on a remote. Returns whether it has changed. A failure is a notice. */
-bool st_ledger_file_write(strata *s);
+[[nodiscard]] bool st_ledger_file_write(strata *s);
 /* The same, with a notice that asks to commit the change. */
 void st_ledger_file_save(strata *s);
 
@@ -43,6 +43,6 @@ int st_ledger_check_join(strata *s, uint64_t workspace);
 /* Copies the remote of a join that strata_init() has begun. False: none is unfinished. */
 bool st_join_is_unfinished(const char *state_dir, char remote[STRATA_PATH_SIZE]);
 /* Receives the records and the ledger. If the ledger is on that remote, joining is the consent to push there. */
-int st_join_finish(strata *s, strata_sync_options sync, strata_sync_result *out);
+[[nodiscard]] int st_join_finish(strata *s, strata_sync_options sync, strata_sync_result *out);
 
 #endif

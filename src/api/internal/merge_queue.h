@@ -19,21 +19,21 @@
 /* The second look. */
 int st_landing_verify(strata *s, const char *id, uint64_t token);
 /* The second look, and a durable note that the target is about to move from `base` to `result`. */
-int st_landing_record(strata *s, const char *id, uint64_t token, const char *base,
-                      const char *result);
+[[nodiscard]] int st_landing_record(strata *s, const char *id, uint64_t token, const char *base,
+                                    const char *result);
 /* A task can leave the queue while the target moves, and then nothing tells of its code. If
  * the target has the recorded result, this makes it a part of the task's change. It needs no token. */
-int st_landing_note_move(strata *s, const char *id);
+[[nodiscard]] int st_landing_note_move(strata *s, const char *id);
 
 /* The task opens again, or has failed if this uses its last attempt. The agent and the next holder read
  * `text`. Its first line says what went wrong; the rest has the files or the end of the output, and the
  * commands to go on. */
-int st_landing_send_back(strata *s, const char *id, uint64_t token, bool uses_attempt,
-                         const char *text);
+[[nodiscard]] int st_landing_send_back(strata *s, const char *id, uint64_t token, bool uses_attempt,
+                                       const char *text);
 /* The task is done. `commit` is what later tasks build on; NULL keeps the task's own. `checked` is the
  * commit on whose files the check has passed, for `strata audit --landing`, or NULL. */
-int st_landing_end_checked(strata *s, const char *id, uint64_t token, const char *commit,
-                           const char *checked);
+[[nodiscard]] int st_landing_end_checked(strata *s, const char *id, uint64_t token,
+                                         const char *commit, const char *checked);
 
 /* --- holding the queue ----------------------------------------------------------------------- */
 

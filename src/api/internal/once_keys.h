@@ -18,7 +18,8 @@ int st_period_key(strata *s, const char *key, int per, const char *zone, uint64_
 void st_period_note_missed(strata *s, const char *period_key);
 
 /* The parts of the output of the run with this fencing token (engine/strong/rules/once_result.h). */
-int st_output_part_put(strata *s, uint64_t token, uint64_t number, struct st_str part);
+[[nodiscard]] int st_output_part_put(strata *s, uint64_t token, uint64_t number,
+                                     struct st_str part);
 /* Lends the part. Empty: it is missing. */
 int st_output_part_get(strata *s, uint64_t token, uint64_t number, struct st_str *out);
 

@@ -11,6 +11,6 @@ int st_people_each(strata *s,
                    void *arg);
 
 /* Records that the handle's agent stands for the worktree's Git user, unless that is known. */
-int st_people_add_caller(strata *s);
+[[nodiscard]] int st_people_add_caller(strata *s);
 
 #endif

@@ -36,7 +36,7 @@ struct st_clone_note {
 bool st_clone_note_read(struct st_arena *texts, const char *root, const char *key,
                         struct st_clone_note *out);
 /* False: see errno. */
-bool st_clone_note_write(const char *root, const struct st_clone_note *note);
+[[nodiscard]] bool st_clone_note_write(const char *root, const struct st_clone_note *note);
 
 /* Asks the next update to share the folder under `name`, or under none if that is empty. `earlier_name` is the one
  * that the same clone had before. Memory that is shared under a third name belongs to another project, and is
@@ -46,7 +46,7 @@ bool st_memory_folder_request(const char *root, const char *slug, const char *na
 
 /* Notes why the folder may have memory of another project. It then gets no link, until `track` ends the doubt.
  * An earlier reason stays. False: see errno. */
-bool st_memory_doubt_note(const char *root, const char *slug, const char *reason);
+[[nodiscard]] bool st_memory_doubt_note(const char *root, const char *slug, const char *reason);
 /* "": there is no doubt. NULL: memory has run out. */
 const char *st_memory_doubt_read(struct st_arena *texts, const char *root, const char *slug);
 
@@ -60,7 +60,8 @@ void st_project_rules_read(const char *root, struct st_buf *out);
 /* Whether a path below the top is in the memory of a project that these rules keep local. */
 bool st_project_rules_keep(const struct st_buf *rules, const char *path);
 /* Stores what has been added to the first `stored_size` bytes. Needs no lock. False: see errno. */
-bool st_project_rules_store(const char *root, const struct st_buf *rules, size_t stored_size);
+[[nodiscard]] bool st_project_rules_store(const char *root, const struct st_buf *rules,
+                                          size_t stored_size);
 
 /* A preview reads the notes of a second clone under the project's name with this mark and a number. */
 #define ST_CLONE_MARK "+clone@"

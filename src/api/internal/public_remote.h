@@ -39,8 +39,8 @@ bool st_ledger_has_public_hold(strata *s, enum st_public_probe probe);
 
 bool st_public_is_allowed(strata *s, const char *address);
 /* Notes the operator's answer on this machine. */
-int st_public_allow(strata *s, const char *address);
+[[nodiscard]] int st_public_allow(strata *s, const char *address);
 /* For a URL without a hold: if it is public, and the records lack the answer, records that. */
-int st_public_answer_record(strata *s, const char *url);
+[[nodiscard]] int st_public_answer_record(strata *s, const char *url);
 
 #endif

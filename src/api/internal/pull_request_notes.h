@@ -16,7 +16,8 @@
 /* `task` is that of the request's record. Replaces `out`, which ends with a NUL. Ends all loans of the handle. */
 int st_request_note_get(strata *s, const char *kind, const char *task, struct st_buf *out);
 /* "" removes it. A repeat writes nothing. */
-int st_request_note_set(strata *s, const char *kind, const char *task, const char *text);
+[[nodiscard]] int st_request_note_set(strata *s, const char *kind, const char *task,
+                                      const char *text);
 /* The same as st_request_note_get() for the notice, but `out` is empty unless that awaits an answer. */
 int st_request_open_notice(strata *s, const struct st_landing_request *request, struct st_buf *out);
 

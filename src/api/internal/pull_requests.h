@@ -39,7 +39,7 @@ const char *st_landing_request_word(int state);
 /* A task that never had one gets ST_PULL_REQUEST_NONE. */
 int st_landing_request_get(strata *s, const char *id, struct st_landing_request *out);
 /* A repeat writes nothing. STRATA_CONFLICT: the task is not landing with request->token. */
-int st_landing_request_set(strata *s, const struct st_landing_request *request);
+[[nodiscard]] int st_landing_request_set(strata *s, const struct st_landing_request *request);
 /* Visits those that are neither NONE nor MERGED, whatever has become of their tasks. `visit` may call
  * the library. */
 int st_landing_request_each(strata *s,
@@ -47,8 +47,8 @@ int st_landing_request_each(strata *s,
                             void *arg);
 /* A pull request with earlier work of the task has landed, as the commits from `base` to `result`. They
  * become a part of its change, and it goes on landing. STRATA_CONFLICT: as for st_landing_record(). */
-int st_landing_record_part(strata *s, const char *id, uint64_t token, const char *base,
-                           const char *result);
+[[nodiscard]] int st_landing_record_part(strata *s, const char *id, uint64_t token,
+                                         const char *base, const char *result);
 /* A person's answer to its case: the task gets a new pull request. STRATA_CONFLICT: it has no such case. */
 int st_landing_request_renew(strata *s, const char *id);
 

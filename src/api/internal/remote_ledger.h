@@ -44,7 +44,7 @@ bool st_remote_ledger_is_stopped(strata *s);
 /* When this machine last had all entries, on the wall clock. 0: not since the boot. */
 uint64_t st_remote_ledger_fetched_ms(strata *s);
 /* Returns when the remote has all records of this replica. */
-int st_remote_ledger_send(strata *s);
+[[nodiscard]] int st_remote_ledger_send(strata *s);
 
 /* Whether the ledger has ended or reopened a task, and the record of that has yet to arrive. */
 bool st_task_outcome_is_awaited(strata *s);
@@ -77,20 +77,20 @@ void st_lease_forget(strata *s, uint64_t token);
 
 /* Syncs, which asks for consent, and moves the ledger to that remote. With a `reason`, it is a recovery.
  * `is_same_repository` only confirms that the remote is the ledger's home. */
-int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *person,
-                             const char *reason, bool is_same_repository);
+[[nodiscard]] int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *person,
+                                           const char *reason, bool is_same_repository);
 /* The first move of a workspace, with the consent to that remote. It publishes no record, so a workspace whose
  * ledger the remote refuses leaves nothing there. */
 int st_remote_ledger_begin(strata *s, strata_sync_options sync, const char *person);
 /* Whether the records may go to the present URL of that remote, and with them a ledger that is in no cluster. */
 bool st_remote_has_consent(strata *s, const char *remote);
 /* Makes this replica the coordinator. It refuses while an operation runs on another machine. */
-int st_remote_ledger_move_out(strata *s, const char *person);
+[[nodiscard]] int st_remote_ledger_move_out(strata *s, const char *person);
 /* For a new replica: joining such a workspace is the consent to push there. */
 int st_remote_ledger_consent(strata *s);
 
 /* For `uninit`: from now on, only a sync or a strong operation uses the remote. Ends the background process. */
-int st_remote_ledger_leave(strata *s);
+[[nodiscard]] int st_remote_ledger_leave(strata *s);
 bool st_remote_ledger_is_left(const strata *s);
 /* For `init`. Returns whether the replica had left. */
 bool st_remote_ledger_return(const char *state_dir);

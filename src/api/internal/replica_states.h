@@ -97,16 +97,16 @@ int st_replicas_overdue_each(strata *s, int (*visit)(void *arg, const struct st_
 #define ST_REPLICA_UPGRADED      ".has_format_5"
 bool st_replica_has_own_fact(strata *s, const char *suffix);
 /* Tells the other replicas whether this one has a Gateway that takes turns, unless they know. */
-int st_replica_announce_turns(strata *s, bool takes_turns);
+[[nodiscard]] int st_replica_announce_turns(strata *s, bool takes_turns);
 /* Whether another replica has such a Gateway, and has neither left nor been retired. */
 bool st_another_replica_takes_turns(strata *s);
 /* Tells the other replicas whether this one has a sync service, unless they know. */
-int st_replica_announce_service(strata *s, bool has_service);
+[[nodiscard]] int st_replica_announce_service(strata *s, bool has_service);
 
 /* For `uninit`: tells them that this one has left, if it has a remote. */
-int st_replica_announce_leaving(strata *s);
+[[nodiscard]] int st_replica_announce_leaving(strata *s);
 /* For `init` and `share`: takes that back, if there is need. */
-int st_replica_announce_return(strata *s);
+[[nodiscard]] int st_replica_announce_return(strata *s);
 bool st_replica_has_left(strata *s);
 
 struct st_sync_report {
@@ -115,9 +115,9 @@ struct st_sync_report {
 /* strata_sync(), with what came and went. For an agent, the approval of a new URL does not move the ledger.
  * `service` may be NULL (sync_service.h). */
 struct st_sync_service;
-int st_sync_reported(strata *s, const strata_sync_options *options, bool is_for_agent,
-                     struct st_sync_service *service, strata_sync_result *out,
-                     struct st_sync_report *report);
+[[nodiscard]] int st_sync_reported(strata *s, const strata_sync_options *options, bool is_for_agent,
+                                   struct st_sync_service *service, strata_sync_result *out,
+                                   struct st_sync_report *report);
 
 /* A file whose change waits for an operator on another replica. */
 struct st_held_file {

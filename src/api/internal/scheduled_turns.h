@@ -30,6 +30,6 @@ struct st_turn {
 /* Decides one turn of the job. If the ledger fails, it decides without it. */
 void st_turn_begin(strata *s, const struct st_turn_job *job, struct st_turn *out);
 /* Ends a granted run. Unless it is done, another Gateway may take it over. After an error, the caller may retry. */
-int st_turn_end(strata *s, const struct st_turn *turn, bool is_done);
+[[nodiscard]] int st_turn_end(strata *s, const struct st_turn *turn, bool is_done);
 
 #endif

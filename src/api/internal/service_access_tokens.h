@@ -38,7 +38,7 @@ enum st_secret_state st_secret_state(const struct st_secret *secret, uint64_t no
 bool st_secret_has_agent(const char *name, const char *agent);
 
 /* Ignores granted_ms and revoked_ms. STRATA_EXISTS: a valid secret has that name. */
-int st_secret_grant(strata *s, const struct st_secret *secret);
+[[nodiscard]] int st_secret_grant(strata *s, const struct st_secret *secret);
 /* STRATA_NOT_FOUND. Also finds a secret that is expired or revoked. */
 int st_secret_find(strata *s, const char *hash, struct st_secret *out);
 /* The oldest first. A visitor may call the handle. */

@@ -43,8 +43,9 @@ enum st_urgency {
 };
 
 /* Appends a letter to *out. With `urgency` NULL, it only says what this copy has. */
-enum st_code st_letter_write(struct st_office *o, const struct st_contact *to,
-                             enum st_urgency *urgency, struct st_buf *out, struct st_fault *fault);
+[[nodiscard]] enum st_code st_letter_write(struct st_office *o, const struct st_contact *to,
+                                           enum st_urgency *urgency, struct st_buf *out,
+                                           struct st_fault *fault);
 /* Receives what the letter carries, and updates the index. */
 enum st_code st_letter_read(struct st_office *o, struct st_contact *from, struct st_str letter,
                             struct st_fault *fault);

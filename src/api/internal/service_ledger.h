@@ -15,14 +15,14 @@
 
 /* Moves the ledger from this copy, which decides, into etcd. `cluster` is random and not 0. Store it
  * before the call: a repeat needs the same number. */
-int st_cluster_move_in(strata *s, uint64_t cluster, const char *person);
+[[nodiscard]] int st_cluster_move_in(strata *s, uint64_t cluster, const char *person);
 /* Makes this copy a machine of the cluster. It must belong to the cluster's workspace. Sends no
  * request. If its ledger turns out to differ from the cluster's, that ledger goes to quarantine. */
 int st_cluster_attach(strata *s, uint64_t cluster);
 /* Makes this machine a plain copy that does not decide. Sends no request. */
 int st_cluster_detach(strata *s);
 /* Seals the ledger in etcd, detaches, and lets this copy decide. */
-int st_cluster_move_out(strata *s, const char *person);
+[[nodiscard]] int st_cluster_move_out(strata *s, const char *person);
 /* Receives what etcd still has, begins a forced generation, and replaces the ledger in etcd with
  * this machine's. That etcd may be empty, older than this machine's copy, or stopped by a machine. */
 int st_cluster_force(strata *s, const char *person, const char *reason);
@@ -39,17 +39,17 @@ int st_cluster_follow(strata *s, uint64_t wait_ms);
 
 /* Writes this machine's key, which lasts a minute; call it every few seconds. `note` is for a person
  * that reads etcd. Also compares heads and clocks with those of the other machines. */
-int st_cluster_announce(strata *s, const char *note);
+[[nodiscard]] int st_cluster_announce(strata *s, const char *note);
 
 /* --- upkeep ----------------------------------------------------------------------------------- */
 
 /* Archives old segments, and raises the level if all machines know the next one. Call it about once
  * a minute, on one machine or on all. */
-int st_cluster_upkeep(strata *s);
+[[nodiscard]] int st_cluster_upkeep(strata *s);
 /* For a full quota: compacts etcd's history, defragments this machine's member, switches off the
  * alarms, and archives all segments. Call it on each member in turn. STRATA_NO_SPACE: another member
  * is still full, or the members need a larger quota. */
-int st_cluster_make_room(strata *s);
+[[nodiscard]] int st_cluster_make_room(strata *s);
 
 /* --- etcd itself; this also works before the ledger has moved in ------------------------------ */
 

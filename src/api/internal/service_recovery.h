@@ -40,8 +40,8 @@ struct st_lost_counts {
     uint64_t others;   /* this copy's ledger has another start or command under their keys */
 };
 /* Records their starts and results in this copy's ledger. A repeat is harmless. */
-int st_quarantined_restore(strata *s, const char *name, const char *person, bool dry_run,
-                           struct st_lost_counts *out);
+[[nodiscard]] int st_quarantined_restore(strata *s, const char *name, const char *person,
+                                         bool dry_run, struct st_lost_counts *out);
 
 /* --- api/quarantine.c ------------------------------------------------------------------------- */
 

@@ -40,7 +40,7 @@ bool st_files_await_saves(strata *s, uint64_t wait_ms);
 /* While a service runs, a new folder waits until it has been quiet for this long (api/files/rules/new_folders.h). */
 #define ST_NEW_FOLDER_QUIET_MS 3000
 /* The caller counts as that service until it closes the returned descriptor, which may be -1. */
-int st_files_announce_service(strata *s);
+[[nodiscard]] int st_files_announce_service(strata *s);
 bool st_new_folders_are_waiting(strata *s);
 
 #endif

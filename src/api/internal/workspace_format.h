@@ -32,6 +32,6 @@ unsigned st_format_number(const strata *s);
 /* Uses no network. A job sees no laggards, since it never raises the number. */
 int st_format_status_get(strata *s, struct st_format_status *out);
 /* For an operator: raises the number now, even if some are behind. STRATA_CONFLICT: that would interrupt a command. */
-int st_format_raise_now(strata *s, bool *has_raised);
+[[nodiscard]] int st_format_raise_now(strata *s, bool *has_raised);
 
 #endif

@@ -29,10 +29,10 @@ int st_range_refuse_overflow(strata *s, const struct hand_in *h);
 /* Outside a read, for a task that is about to be done: appends its new value of `change`. `landed` is
  * the commit of the target that has its work. Runs git, and fails if that cannot tell which commits they are.
  * It keeps them from `git gc`, and also `checked`, which may be NULL. */
-int st_range_note_landing(strata *s, const char *entity, const char *landed, const char *checked,
-                          struct st_buf *out);
+[[nodiscard]] int st_range_note_landing(strata *s, const char *entity, const char *landed,
+                                        const char *checked, struct st_buf *out);
 /* The same for a task that goes on landing, after the commits from `from` to `to` have landed. */
-int st_range_note_part(strata *s, const char *entity, const char *from, const char *to,
-                       struct st_buf *out);
+[[nodiscard]] int st_range_note_part(strata *s, const char *entity, const char *from,
+                                     const char *to, struct st_buf *out);
 
 #endif

@@ -77,12 +77,13 @@ void st_landing_approval_release(struct st_landing_approval *approval);
 /* --- landing_rule_earlier.c ------------------------------------------------------------------- */
 
 /* After a change of the workspace's rule. Unless it `publishes` the texts, it withdraws the offers that differ. */
-int st_landing_offers_update(strata *s, const struct st_landing_texts *given, bool publishes);
+[[nodiscard]] int st_landing_offers_update(strata *s, const struct st_landing_texts *given,
+                                           bool publishes);
 
 /* --- landing_rule_texts.c --------------------------------------------------------------------- */
 
 /* Call it before the text of a part is written. "": it is removed. */
-int st_landing_text_note(strata *s, const char *path, const char *text);
+[[nodiscard]] int st_landing_text_note(strata *s, const char *path, const char *text);
 /* Whether a person has since replaced this text, which is now in the file again. */
 bool st_landing_text_is_outdated(const strata *s, const char *path, const char *text);
 

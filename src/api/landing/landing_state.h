@@ -140,12 +140,13 @@ enum st_code st_landing_instead_of_done(strata *s, const char *entity, const cha
 /* --- landing_hand_in.c ------------------------------------------------------------------------ */
 
 /* Checks, pins and records the work of a task that ends as done under a rule. */
-int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_task_end *end);
+[[nodiscard]] int st_landing_hand_in(strata *s, const struct st_task_now *now,
+                                     const strata_task_end *end);
 
 /* --- landing_cases.c -------------------------------------------------------------------------- */
 
 /* Sets an attribute of ST_LANDING_ENTITY; an empty value removes it. A repeat writes nothing. */
-int st_landing_case_write(strata *s, const char *attribute, struct st_str value);
+[[nodiscard]] int st_landing_case_write(strata *s, const char *attribute, struct st_str value);
 /* Appends each TASK, with a NUL, for which that entity has the attribute "PREFIXTASK". If `is_wanted` is
  * not NULL, it must also accept the value. */
 int st_landing_case_tasks(strata *s, const char *prefix, bool (*is_wanted)(struct st_str value),
@@ -156,8 +157,9 @@ uint64_t st_landing_take_number(struct st_str *line);
 /* --- landing_second_done.c -------------------------------------------------------------------- */
 
 /* The hook `hand_in_again`. */
-int st_landing_hand_in_again(strata *s, const struct st_task_now *now, const strata_task_end *end,
-                             const char *text, bool *is_repeat);
+[[nodiscard]] int st_landing_hand_in_again(strata *s, const struct st_task_now *now,
+                                           const strata_task_end *end, const char *text,
+                                           bool *is_repeat);
 
 /* --- landing_guard.c -------------------------------------------------------------------------- */
 

@@ -19,6 +19,6 @@ struct st_undoing {
 
 /* Adds the task of the undo, and sets u->order->task. STRATA_EXISTS: the survey is out of date, so nothing
  * was recorded. */
-int st_undo_record(struct st_undoing *u);
+[[nodiscard]] int st_undo_record(struct st_undoing *u);
 
 #endif

@@ -111,14 +111,14 @@ struct st_op st_recurring_changed_op(void);
 
 /* Writes an occurrence, unless it exists. Does not wait for the disk. With `announce`, the other
  * copies will look at the recurring task before they hand it out. */
-int st_occurrence_make(strata *s, const struct st_recurring *recurring, int64_t time_s,
-                       bool announce);
+[[nodiscard]] int st_occurrence_make(strata *s, const struct st_recurring *recurring,
+                                     int64_t time_s, bool announce);
 
 /* --- recurring_policy.c, recurring_due.c ------------------------------------------------------ */
 
 /* Writes what the policy demands for one task. *wake_s: before then, it demands nothing more. */
-int st_recurring_advance(strata *s, const char *entity, int64_t now_s,
-                         struct st_recurring *recurring, int64_t *wake_s);
+[[nodiscard]] int st_recurring_advance(strata *s, const char *entity, int64_t now_s,
+                                       struct st_recurring *recurring, int64_t *wake_s);
 
 /* An agent only happens to ask first. So the policy's records have no author. */
 struct st_acting st_act_without_name(strata *s);
@@ -126,16 +126,16 @@ struct st_acting st_act_without_name(strata *s);
 /* Within a read: a number that changes with `changed_at`. 0: the workspace has no recurring tasks. */
 uint64_t st_recurring_stamp(strata *s);
 /* Advances the recurring tasks that are due. */
-int st_recurring_settle(strata *s, uint64_t stamp);
+[[nodiscard]] int st_recurring_settle(strata *s, uint64_t stamp);
 
 /* --- recurring_late_ends.c -------------------------------------------------------------------- */
 
 /* Makes each occurrence done that an agent has finished while the policy cancelled it elsewhere. */
-int st_recurring_keep_late_ends(strata *s);
+[[nodiscard]] int st_recurring_keep_late_ends(strata *s);
 
 /* --- recurring_archive.c ---------------------------------------------------------------------- */
 
 /* Takes the settled occurrences up to this time out of the live data. */
-int st_recurring_archive(strata *s, uint64_t until_ms);
+[[nodiscard]] int st_recurring_archive(strata *s, uint64_t until_ms);
 
 #endif

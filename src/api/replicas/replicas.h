@@ -73,7 +73,7 @@ void st_replica_read_departure(strata *s, struct st_replica_state *r, uint64_t *
 /* Within a read: whether it has left, or was retired. */
 bool st_replica_is_gone(strata *s, uint64_t replica);
 /* After its records were received. */
-int st_replica_note_retired(strata *s, uint64_t replica);
+[[nodiscard]] int st_replica_note_retired(strata *s, uint64_t replica);
 
 /* --- own_state.c ------------------------------------------------------------------------------ */
 
@@ -116,7 +116,7 @@ struct st_replica_attribute st_replica_attribute(const char *id, const char *suf
 /* Within a read. */
 bool st_replica_fact_is_set(strata *s, const char *id, const char *suffix);
 /* Sets or unsets such a fact about this replica, unless it is so already. */
-int st_replica_announce(strata *s, const char *suffix, bool is_so);
+[[nodiscard]] int st_replica_announce(strata *s, const char *suffix, bool is_so);
 
 /* Within a read: sets has_service and may_be_off. */
 void st_replica_read_service(strata *s, struct st_replica_state *r);

@@ -9,14 +9,15 @@
 #include "api/internal/front_storage.h"
 
 /* Records the rule for jobs, or its end, if the ledger is on a remote. */
-int st_jobs_archive_rule_set(strata *s, const strata_archive_rule *rule, bool drops_versions);
+[[nodiscard]] int st_jobs_archive_rule_set(strata *s, const strata_archive_rule *rule,
+                                           bool drops_versions);
 bool st_jobs_drop_versions(strata *s);
 int st_jobs_archive_rule_get(strata *s, strata_archive_rule *out);
 /* In an ephemeral clone that has just fetched. */
-int st_jobs_archive_if_due(strata *s);
+[[nodiscard]] int st_jobs_archive_if_due(strata *s);
 
 /* archiving.c: strata_archive(), also in an ephemeral clone. */
-int st_lib_archive(strata *s, const strata_archive_options *o, struct st_dropped_versions *versions,
-                   strata_archived *out);
+[[nodiscard]] int st_lib_archive(strata *s, const strata_archive_options *o,
+                                 struct st_dropped_versions *versions, strata_archived *out);
 
 #endif

@@ -30,21 +30,23 @@ enum st_code st_tree_walk(const char *root, st_tree_visit *visit, void *arg,
 enum st_code st_copy_start(const char *from, const char *to, uint64_t size, struct st_fault *fault);
 /* Adds a checksum of each file's name and bytes to *sum. ST_DAMAGED: there is a symbolic link. */
 enum st_code st_tree_checksum(const char *root, uint64_t *sum, struct st_fault *fault);
-enum st_code st_path_flush(const char *path, struct st_fault *fault); /* a file or a directory */
-enum st_code st_tree_flush(const char *root, struct st_fault *fault);
-enum st_code st_rename_durably(const char *from, const char *to, struct st_fault *fault);
+[[nodiscard]] enum st_code st_path_flush(const char *path,
+                                         struct st_fault *fault); /* a file or a directory */
+[[nodiscard]] enum st_code st_tree_flush(const char *root, struct st_fault *fault);
+[[nodiscard]] enum st_code st_rename_durably(const char *from, const char *to,
+                                             struct st_fault *fault);
 /* The same for a file, unless `to` exists or appears meanwhile: ST_EXISTS. */
-enum st_code st_rename_new(const char *from, const char *to, struct st_fault *fault);
+[[nodiscard]] enum st_code st_rename_new(const char *from, const char *to, struct st_fault *fault);
 /* The absolute path of the directory that holds `path`. False with errno. */
 bool st_parent_path(const char *path, char out[ST_PATH_SIZE]);
 
 /* --- backup_file.c ---------------------------------------------------------------------------- */
 
 /* Makes an empty stage, in place of one that a killed process has left. */
-enum st_code st_stage_make(const char *stage, struct st_fault *fault);
+[[nodiscard]] enum st_code st_stage_make(const char *stage, struct st_fault *fault);
 /* `file` is an absolute path. */
-enum st_code st_backup_pack(const char *stage, const strata_backup_info *info, const char *file,
-                            struct st_fault *fault);
+[[nodiscard]] enum st_code st_backup_pack(const char *stage, const strata_backup_info *info,
+                                          const char *file, struct st_fault *fault);
 /* Unpacks into an empty stage, and applies all records and the ledger to verify them. */
 enum st_code st_backup_unpack(const char *file, const char *stage, strata_backup_info *out,
                               struct st_fault *fault);

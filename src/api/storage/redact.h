@@ -9,7 +9,7 @@
 void st_lib_redact_due(strata *s);
 /* The same when an ephemeral clone joins. The jobs' ref may have the secret, so the first job after an order
  * replaces that ref. Only then does it confirm for all jobs. */
-int st_lib_redact_for_jobs(strata *s, const char *remote);
+[[nodiscard]] int st_lib_redact_for_jobs(strata *s, const char *remote);
 /* Whether an order has not been carried out here. */
 bool st_lib_redact_unfinished(strata *s);
 /* Replaces a shared ledger by this replica's copy, if a redaction has left that to do. */
@@ -19,6 +19,6 @@ int st_lib_republish_later(strata *s);
 /* Old lines may have come back, so the next st_lib_redact_due() looks at everything. */
 void st_redact_forget_progress(const char *state_dir);
 /* Changes <state>/rewritten, so that the next sync publishes everything anew. */
-int st_lib_note_rewritten(strata *s);
+[[nodiscard]] int st_lib_note_rewritten(strata *s);
 
 #endif

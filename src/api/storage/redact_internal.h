@@ -122,7 +122,7 @@ void st_sweep_staged(struct st_sweep *w);
  * end, or a value has been written since. */
 int st_sweep_look(struct st_sweep *w, struct st_buf *progress, bool *due);
 bool st_sweep_has_progress(const struct st_sweep *w);
-int st_sweep_save_progress(struct st_sweep *w, const struct st_buf *progress);
+[[nodiscard]] int st_sweep_save_progress(struct st_sweep *w, const struct st_buf *progress);
 
 /* redact_leftovers.c */
 int st_sweep_leftovers(struct st_sweep *w, const strata_redaction *how);

@@ -11,7 +11,7 @@
 #include "engine/sync/sync.h"
 
 /* Call it once the remote's references are received. `copy`: a name or an id. */
-int st_lib_copy_retire(strata *s, const struct st_sync *y, const char *copy);
+[[nodiscard]] int st_lib_copy_retire(strata *s, const struct st_sync *y, const char *copy);
 /* Fits st_sync.is_retired. */
 bool st_lib_copy_is_retired(void *s, const char *commit);
 /* STRATA_CONFLICT: a replica that has not left would misread an erased file or a dropped version. `what`

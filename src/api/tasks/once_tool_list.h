@@ -22,7 +22,7 @@ struct st_once_listing st_once_list_look(const char *state_dir, const char *tool
 /* Whether the list has exactly these names. */
 bool st_once_list_has(const strata *s, struct st_str names);
 /* Makes it so, and seals the list. *changed: a file was written. */
-int st_once_list_store(strata *s, struct st_str names, bool *changed);
+[[nodiscard]] int st_once_list_store(strata *s, struct st_str names, bool *changed);
 /* Before a change of the rules, so that a kill cannot leave an old list with a seal that fits. */
 void st_once_list_unseal(const strata *s);
 

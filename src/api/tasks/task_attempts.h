@@ -8,6 +8,7 @@
  * would be ready again at once, and the holder has saved no new checkpoint. */
 bool st_release_uses_attempt(strata *s, const char *entity, uint64_t token);
 /* Ends such a claim. A notice says what that means for the task. */
-int st_release_as_attempt(strata *s, const char *entity, uint64_t token, const char *holder);
+[[nodiscard]] int st_release_as_attempt(strata *s, const char *entity, uint64_t token,
+                                        const char *holder);
 
 #endif

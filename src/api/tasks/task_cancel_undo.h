@@ -13,7 +13,7 @@
 #define ST_DONE_BEFORE_UNDO "done_before_undo"
 
 /* Outside a read, in place of cancelling the task. STRATA_NOT_FOUND: it is no undo that has yet to land. */
-int st_task_call_off_undo(strata *s, const char *entity);
+[[nodiscard]] int st_task_call_off_undo(strata *s, const char *entity);
 
 bool st_task_is_called_off(const strata_task *t);
 /* Such an undo stays cancelled, because its revert would take off tasks that count as done. */

@@ -16,10 +16,10 @@ struct st_report_decision {
 int st_report_decision_read(strata *s, const char *entity, struct st_arena *arena,
                             struct st_report_decision *out);
 /* Submits the end as its agent. STRATA_CONFLICT: it is refused. */
-int st_report_decision_submit(strata *s, const struct st_report_decision *d);
+[[nodiscard]] int st_report_decision_submit(strata *s, const struct st_report_decision *d);
 /* After a Git remote's refusal: fails with what has happened to the task. */
 int st_report_explain_lost_claim(strata *s, const struct st_claim_end *end);
 /* Removes the report, without a flush. `code` is its answer, and the handle has the text of a refusal. */
-int st_report_decision_end(strata *s, const struct st_report_decision *d, int code);
+[[nodiscard]] int st_report_decision_end(strata *s, const struct st_report_decision *d, int code);
 
 #endif

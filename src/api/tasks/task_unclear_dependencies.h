@@ -20,9 +20,9 @@ bool st_unclear_ops(struct st_arena *arena, const char *entity, struct st_str na
                     struct st_op ops[ST_UNCLEAR_OPS]);
 void st_unclear_report(strata *s, const char *entity, struct st_str name);
 /* Records and reports one. */
-int st_unclear_add(strata *s, const char *entity, struct st_str name);
+[[nodiscard]] int st_unclear_add(strata *s, const char *entity, struct st_str name);
 /* Ends the wait for a missing name, "141" or "missing:141". *dropped: the task had such a wait. */
-int st_unclear_drop(strata *s, const char *entity, const char *name, bool *dropped);
+[[nodiscard]] int st_unclear_drop(strata *s, const char *entity, const char *name, bool *dropped);
 
 /* Within a read: whether st_unclear_follow() may have work. */
 bool st_unclear_is_due(strata *s);

@@ -26,7 +26,7 @@ strata_task_query st_task_query_whole(const strata_task_query *q);
 /* Whether a whole query takes tasks of this channel. */
 bool st_task_query_has_channel(const strata_task_query *q, struct st_str channel);
 /* A visitor that sets a bool, and stops at the first task. */
-int st_task_note_any(void *found, const strata_task *t);
+[[nodiscard]] int st_task_note_any(void *found, const strata_task *t);
 
 /* A server acts for callers whose work is on another machine, so its handle has no directory. Such a
  * caller gets no task under a rule of landing. */
@@ -65,10 +65,11 @@ struct st_acting st_act_as(strata *s, const char *agent);
 void st_acting_end(struct st_acting *a);
 
 /* Sets an attribute, or removes it if the value is empty. Does not wait for the disk. */
-int st_task_note(strata *s, const char *entity, const char *attribute, struct st_str value);
+[[nodiscard]] int st_task_note(strata *s, const char *entity, const char *attribute,
+                               struct st_str value);
 /* Sets the state without the ledger. `text` (may be NULL) is the result or the reason. */
-int st_task_set_state(strata *s, const char *id, const char *state, const char *text,
-                      enum st_mover by);
+[[nodiscard]] int st_task_set_state(strata *s, const char *id, const char *state, const char *text,
+                                    enum st_mover by);
 
 /* "#143@pi" */
 void st_task_id_text(struct st_task_id id, char out[ST_NUMBERED_SIZE + 1]);
@@ -95,12 +96,12 @@ static inline bool st_task_undecided(const strata *s, int code)
 }
 /* In a cluster: mirrors a change of one task whose record is overdue, even if it has left the outbox.
  * If the change is `needed`, the log has it afterwards. */
-int st_task_mirror_one(strata *s, const char *entity, bool needed);
+[[nodiscard]] int st_task_mirror_one(strata *s, const char *entity, bool needed);
 /* Within a read: the highest position that any machine has mirrored, and its record (may be NULL). */
 enum st_code st_task_mirrored(strata *s, const char *entity, uint64_t *position,
                               struct st_dot *dot);
 /* Mirrors all that the ledger has accepted, and the log lacks. */
-int st_task_mirror_all(strata *s);
+[[nodiscard]] int st_task_mirror_all(strata *s);
 /* The same after a command that the ledger has accepted. It never fails. */
 int st_task_accepted(strata *s);
 
@@ -108,12 +109,12 @@ int st_task_accepted(strata *s);
 
 /* Stores an end until the copy that decides has seen it. STRATA_CONFLICT: this claim already has
  * another report. */
-int st_task_report(strata *s, const struct st_claim_end *end);
+[[nodiscard]] int st_task_report(strata *s, const struct st_claim_end *end);
 /* Refuses, without a write, an end that st_task_report() would refuse. */
 int st_task_may_report(strata *s, const struct st_claim_end *end);
 /* Takes back a report that this replica has made without a claim. STRATA_CONFLICT, without a message: it is
  * another one. The caller holds the lock of the reports. */
-int st_task_report_withdraw(strata *s, const char *entity);
+[[nodiscard]] int st_task_report_withdraw(strata *s, const char *entity);
 /* Submits the reports of other copies to the ledger. If another copy decides, does nothing. */
 int st_task_reports_decide(strata *s);
 bool st_task_reports_wait(strata *s);
@@ -173,7 +174,7 @@ enum st_code st_grant_read(strata *s, struct st_grant *g);
 /* Applies the rules, and fills *out. After an error the claim is given back. ST_GRANT_REFUSED: a
  * limit forbids it; the handle's error says which. */
 #define ST_GRANT_REFUSED 9
-int st_grant_keep(strata *s, struct st_grant *g, strata_task_taken *out);
+[[nodiscard]] int st_grant_keep(strata *s, struct st_grant *g, strata_task_taken *out);
 /* Returns `why`, with the handle's error as it was, or STRATA_OUTCOME_UNKNOWN if the claim may
  * still stand. */
 int st_grant_give_back(strata *s, const struct st_grant *g, int why);
@@ -181,7 +182,8 @@ int st_grant_give_back(strata *s, const struct st_grant *g, int why);
 /* The text of a retry is "NOT_BEFORE_MS\nREASON"; the time 0 means at once. */
 
 /* Records a retry in the log, without the ledger. */
-int st_task_write_retry(strata *s, const char *entity, uint64_t retried, struct st_str text);
+[[nodiscard]] int st_task_write_retry(strata *s, const char *entity, uint64_t retried,
+                                      struct st_str text);
 /* Accepts any text. If it has no time, all of it is the reason. */
 void st_task_retry_parse(struct st_str text, uint64_t *not_before_ms, struct st_str *reason);
 
@@ -294,7 +296,7 @@ const struct st_held_one *st_task_holder(const strata *s, struct st_str entity);
 /* Whether the log allows a claim on the task. Within a read. */
 enum st_code st_task_may_take(strata *s, const strata_task_query *q, const char *entity, bool *may);
 /* Mirrors what the ledger has accepted, and decides about reports. */
-int st_task_settle(strata *s);
+[[nodiscard]] int st_task_settle(strata *s);
 static inline bool st_task_blank(const char *text)
 {
     return text == NULL || text[strspn(text, " \t\r\n")] == '\0';
@@ -362,7 +364,7 @@ int st_at_once_check_others(strata *s, const char *entity, uint64_t spare);
 /* --- task_upkeep.c ---------------------------------------------------------------------------- */
 
 /* Finishes and reopens groups, and ends the attempts that have run out of time. */
-int st_task_upkeep(strata *s);
+[[nodiscard]] int st_task_upkeep(strata *s);
 /* `why` is the reason of the group, or NULL. */
 int st_task_cancel_parts(strata *s, const char *group, const char *why);
 /* Opens the parts that were cancelled with the group. */
@@ -378,14 +380,16 @@ static inline struct st_str st_task_submitter(const char *agent)
 /* Notes what an agent leaves to the next holder, and releases its reservations for the task.
  * why NULL: it gave the task back; then there is a note only if it leaves files. `here`: the agent
  * worked on this machine. */
-int st_task_leave(strata *s, const char *entity, const char *agent, bool here, const char *why);
+[[nodiscard]] int st_task_leave(strata *s, const char *entity, const char *agent, bool here,
+                                const char *why);
 /* Reads that note into d->left_... Within a read. */
 enum st_code st_task_left(strata *s, const char *entity, strata_task_details *d);
 /* Reserves those paths for the handle's agent, as far as they are free. */
 void st_task_inherit_paths(strata *s, const char *entity);
 /* Releases an agent's reservations, except those that another of its tasks may need. Appends their
  * patterns to `paths` (may be NULL). */
-int st_task_release_paths(strata *s, const char *entity, const char *agent, struct st_buf *paths);
+[[nodiscard]] int st_task_release_paths(strata *s, const char *entity, const char *agent,
+                                        struct st_buf *paths);
 /* Why the handle's agent lost the task, lent; NULL if it did not. */
 const char *st_task_loss(strata *s, const char *entity);
 /* Passes on `code`. If it is a refusal for an agent that lost the task, the error explains that. */
@@ -394,9 +398,10 @@ int st_task_explain_loss(strata *s, const char *entity, int code);
 /* --- task_commits.c ------------------------------------------------------------------------------ */
 
 /* Records the commit of finished work, unless the task is over. revision: see strata_task_end. */
-int st_task_record_done(strata *s, const struct st_task_now *now, const char *revision);
+[[nodiscard]] int st_task_record_done(strata *s, const struct st_task_now *now,
+                                      const char *revision);
 /* The same for the HEAD that a holder leaves in `dir`, unless an earlier holder got further. */
-int st_task_record_left(strata *s, const char *entity, const char *dir);
+[[nodiscard]] int st_task_record_left(strata *s, const char *entity, const char *dir);
 /* Whether `dir` belongs to the repository that the handle was opened in. */
 bool st_task_tree_is_ours(const strata *s, const char *dir);
 /* The uncommitted changes of such a work tree, lent; "" if none are known. Runs git. */

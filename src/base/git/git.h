@@ -177,12 +177,13 @@ void st_git_limit(struct st_git *g, uint64_t total_ms);
 /* ST_OK when the process has ended by itself, with whatever status; `out` and `err` then have a NUL
  * behind their bytes. ST_UNAVAILABLE: git could not be started; ST_TIMEOUT; ST_LIMIT: it printed
  * too much; ST_INTERRUPTED: g->goes_on() has ended it. */
-enum st_code st_git_run(struct st_git *g, struct st_git_call *call);
+[[nodiscard]] enum st_code st_git_run(struct st_git *g, struct st_git_call *call);
 /* The same; a status other than 0 is ST_UNAVAILABLE for calls over the network, else ST_IO or
  * ST_NO_SPACE, with what git said. */
-enum st_code st_git_must(struct st_git *g, struct st_git_call *call);
+[[nodiscard]] enum st_code st_git_must(struct st_git *g, struct st_git_call *call);
 /* The same for a call that makes an object, and prints its id. */
-enum st_code st_git_make(struct st_git *g, struct st_git_call call, char id[ST_OBJECT_ID_SIZE]);
+[[nodiscard]] enum st_code st_git_make(struct st_git *g, struct st_git_call call,
+                                       char id[ST_OBJECT_ID_SIZE]);
 
 /* The one line (a hash, an address, ...) that a call prints. ST_NOT_FOUND: it said no, or printed
  * nothing that fits. Otherwise as st_git_must(). */
@@ -194,7 +195,7 @@ enum st_code st_git_line(struct st_git *g, const char *const *args, char *out, s
  * may be NULL. */
 #define st_git_do(g, ...)        st_git_do_call(g, (struct st_git_call){.args = ST_GIT_ARGS(__VA_ARGS__)})
 #define st_git_read(g, out, ...) st_git_read_args(g, out, ST_GIT_ARGS(__VA_ARGS__))
-bool st_git_do_call(struct st_git *g, struct st_git_call call);
+[[nodiscard]] bool st_git_do_call(struct st_git *g, struct st_git_call call);
 bool st_git_read_args(struct st_git *g, struct st_buf *out, const char *const *args);
 
 /* A question for which exit code 0 means yes, and 1 no. */

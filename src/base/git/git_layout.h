@@ -14,7 +14,7 @@ bool st_git_own_dir(const char *tree, char out[ST_PATH_SIZE]);
 /* A file there, such as MERGE_HEAD. If `tree` is no work tree, the path leads to no file. */
 struct st_pathname st_git_own_file(const char *tree, const char *name);
 /* Writes such a file. A sandboxed agent can put a link in its place, so this follows none. Sets errno. */
-bool st_git_own_file_write(const char *tree, const char *name, struct st_str text);
+[[nodiscard]] bool st_git_own_file_write(const char *tree, const char *name, struct st_str text);
 /* Whether a worktree still finds its repository, which may have moved. */
 bool st_git_is_connected(const char *tree);
 /* Makes a linked worktree and that directory name each other. */

@@ -20,9 +20,10 @@ enum st_git_depth {
 };
 
 /* `git_dir` is the common directory. Returns whether a ref or an empty file was removed. */
-bool st_git_repair_refs(const char *git_dir, enum st_git_depth depth);
+[[nodiscard]] bool st_git_repair_refs(const char *git_dir, enum st_git_depth depth);
 /* The same for all objects, but only if missing ones could explain this failure. */
-bool st_git_repair_after(const char *git_dir, enum st_code code, enum st_git_answer answer);
+[[nodiscard]] bool st_git_repair_after(const char *git_dir, enum st_code code,
+                                       enum st_git_answer answer);
 
 /* A number that changes when a tip may have gone. Starts no process. 0: the clone has no ref of Strata. */
 uint64_t st_git_refs_mark(const char *git_dir);

@@ -10,6 +10,6 @@
 
 /* `paths` has absolute paths, each with a NUL. Flushes each file and its name, or the absence of that name.
  * False: a flush has failed. Some file systems cannot flush, so a caller that has no better way ignores that. */
-bool st_paths_flush(struct st_str paths);
+[[nodiscard]] bool st_paths_flush(struct st_str paths);
 
 #endif

@@ -61,12 +61,13 @@ enum st_writers st_file_await_writers(const struct st_env *env, const char *path
 enum st_code st_file_get(const char *path, size_t max, struct st_buf *out,
                          struct st_file_stamp *stamp, struct st_fault *fault);
 /* Writes a small file of ours: beside it, then rename. Under a lock. */
-enum st_code st_file_put(const struct st_env *env, const char *path, struct st_str text, bool flush,
-                         struct st_fault *fault);
+[[nodiscard]] enum st_code st_file_put(const struct st_env *env, const char *path,
+                                       struct st_str text, bool flush, struct st_fault *fault);
 
 /* The same without a lock. A process that dies leaves a file whose name ends in .new. */
-enum st_code st_file_put_shared(const struct st_env *env, const char *path, struct st_str text,
-                                bool flush, struct st_fault *fault);
+[[nodiscard]] enum st_code st_file_put_shared(const struct st_env *env, const char *path,
+                                              struct st_str text, bool flush,
+                                              struct st_fault *fault);
 
 /* The name of the text beside `path`. False: too long. */
 bool st_replace_beside(const char *path, char out[]);
@@ -79,17 +80,18 @@ struct st_replace {
 
 /* Writes and flushes the text beside `path`, with the mode and, if it may, the owner of the file
  * that is there. With `is_owner_only`, group and others get no permission. */
-enum st_code st_replace_prepare(const struct st_env *env, const char *path, struct st_str text,
-                                bool is_owner_only, struct st_replace *out, struct st_fault *fault);
+[[nodiscard]] enum st_code st_replace_prepare(const struct st_env *env, const char *path,
+                                              struct st_str text, bool is_owner_only,
+                                              struct st_replace *out, struct st_fault *fault);
 /* The same without the flush, which the caller owes. *stamp is that of the written file. */
-enum st_code st_replace_write(const struct st_env *env, const char *path, struct st_str text,
-                              bool is_owner_only, struct st_file_stamp *stamp,
-                              struct st_fault *fault);
+[[nodiscard]] enum st_code st_replace_write(const struct st_env *env, const char *path,
+                                            struct st_str text, bool is_owner_only,
+                                            struct st_file_stamp *stamp, struct st_fault *fault);
 /* Gives the text beside `path` that name, unless something has it. 0, or a negative errno value. */
-int st_replace_create(const struct st_env *env, const char *beside, const char *path);
+[[nodiscard]] int st_replace_create(const struct st_env *env, const char *beside, const char *path);
 /* Exchanges. Then `beside` has what was displaced (nothing when existed is false). */
-enum st_code st_replace_exchange(const struct st_env *env, const char *path, struct st_replace *r,
-                                 struct st_fault *fault);
+[[nodiscard]] enum st_code st_replace_exchange(const struct st_env *env, const char *path,
+                                               struct st_replace *r, struct st_fault *fault);
 
 /* --- files of the user: a function that fails sets errno -------------------------------------- */
 
@@ -103,11 +105,12 @@ struct st_draft {
 /* With `through`, a symbolic link, a pipe or a device is written directly. */
 bool st_draft_open(struct st_draft *d, const char *path, bool through);
 /* Closes the stream. A failure discards the draft. */
-bool st_draft_close(struct st_draft *d, bool flush);
+[[nodiscard]] bool st_draft_close(struct st_draft *d, bool flush);
 /* Opens, writes and closes. */
-bool st_draft_write(struct st_draft *d, const char *path, struct st_str text, bool flush);
+[[nodiscard]] bool st_draft_write(struct st_draft *d, const char *path, struct st_str text,
+                                  bool flush);
 /* Puts a closed draft in the place of the file. A failure discards the draft. */
-bool st_draft_commit(struct st_draft *d);
+[[nodiscard]] bool st_draft_commit(struct st_draft *d);
 void st_draft_discard(struct st_draft *d);
 
 /* One write at the end of a file that other programs write too. The caller closes `fd`. */
@@ -122,6 +125,6 @@ struct st_appending {
 /* Follows no symbolic link. */
 bool st_appending_open(struct st_appending *a, const char *path, bool create);
 /* Flushes. A failure takes the text back, unless another program has written behind it. */
-bool st_appending_write(struct st_appending *a, const char *path, struct st_str text);
+[[nodiscard]] bool st_appending_write(struct st_appending *a, const char *path, struct st_str text);
 
 #endif

@@ -35,6 +35,7 @@ void st_service_heartbeat_add(struct st_buf *text, const struct st_service_heart
 size_t st_service_heartbeat_find(const struct st_sync *y, uint64_t replica,
                                  struct st_service_heartbeat *newest);
 /* ST_LIMIT: the earlier ones could not be deleted. */
-enum st_code st_service_heartbeat_push(struct st_sync *y, struct st_service_heartbeat beat);
+[[nodiscard]] enum st_code st_service_heartbeat_push(struct st_sync *y,
+                                                     struct st_service_heartbeat beat);
 
 #endif

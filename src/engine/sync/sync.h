@@ -163,7 +163,8 @@ void st_sync_say(struct st_sync *y, const char *step);
 
 /* Selects the remote: a name in the clone, an address or a path. *url: where records would go,
  * without a login. ST_NOT_FOUND, ST_INVALID. */
-enum st_code st_sync_remote(struct st_sync *y, const char *remote, char url[ST_REMOTE_SIZE]);
+[[nodiscard]] enum st_code st_sync_remote(struct st_sync *y, const char *remote,
+                                          char url[ST_REMOTE_SIZE]);
 /* Removes the locks that a killed git left on our references: in the clone, and at `url` if that is
  * the absolute path of a bare repository. */
 void st_sync_clear_locks(struct st_sync *y, const char *url);
@@ -179,7 +180,8 @@ char *st_sync_read_consents(const char *state_dir);
 enum st_code st_sync_agreed(struct st_sync *y, const char *url, enum st_sync_consent *out);
 /* The address that the remote had when it got consent. "": it has none. */
 void st_sync_agreed_address(const struct st_log *log, const char *remote, char out[ST_REMOTE_SIZE]);
-enum st_code st_sync_agree(struct st_sync *y, const char *url, enum st_sync_consent to);
+[[nodiscard]] enum st_code st_sync_agree(struct st_sync *y, const char *url,
+                                         enum st_sync_consent to);
 /* Whether a push to the remote would reach only an address that may have the ledger. Needs no lock.
  * ST_UNAVAILABLE: it would reach several. */
 enum st_code st_sync_may_push_ledger(const char *state_dir, const char *name,
@@ -189,8 +191,8 @@ enum st_code st_sync_may_push_ledger(const char *state_dir, const char *name,
 enum st_code st_sync_remotes(struct st_log *log, struct st_buf *out, struct st_fault *fault);
 /* Removes logins from the files in <state>/sync. The caller has the lock, or a private copy. False: some may be left. */
 enum st_sync_logins { ST_SYNC_SPARE_LOGINS, ST_SYNC_ALL_LOGINS };
-bool st_sync_remove_logins(const struct st_env *env, const char *state_dir,
-                           enum st_sync_logins which);
+[[nodiscard]] bool st_sync_remove_logins(const struct st_env *env, const char *state_dir,
+                                         enum st_sync_logins which);
 /* Whether the remote is a URL with another login than st_sync_agree() has stored. */
 bool st_sync_has_new_login(const struct st_sync *y);
 
@@ -227,8 +229,8 @@ enum st_code st_sync_check_lanes(struct st_sync *y);
 enum st_code st_sync_stage(struct st_sync *y, char out[ST_PATH_SIZE]);
 /* Lays out and verifies the whole ledger of a reference, as in a state directory. Replaces all that
  * was laid out before. ST_DAMAGED. */
-enum st_code st_sync_stage_ledger(struct st_sync *y, const struct st_remote_ref *ref,
-                                  char state_dir[ST_PATH_SIZE]);
+[[nodiscard]] enum st_code st_sync_stage_ledger(struct st_sync *y, const struct st_remote_ref *ref,
+                                                char state_dir[ST_PATH_SIZE]);
 /* Receives the heartbeats of all accepted references. Skips unreadable ones: the next heartbeat
  * replaces them. */
 void st_sync_take_board(struct st_sync *y);
@@ -243,7 +245,8 @@ struct st_sent {
 };
 /* Adds to *out what the remote has gained, also if a later push fails. Without `ledger_allowed`, no
  * entry of the ledger goes there, not even one that was published for another remote. */
-enum st_code st_sync_send(struct st_sync *y, bool ledger_allowed, struct st_sent *out);
+[[nodiscard]] enum st_code st_sync_send(struct st_sync *y, bool ledger_allowed,
+                                        struct st_sent *out);
 
 struct st_retired {
     size_t deleted;       /* of our earlier references on the remote */
@@ -253,7 +256,7 @@ struct st_retired {
 };
 /* After a push. Deletes our earlier references from the remote, once all copies have received a later
  * one. */
-enum st_code st_sync_retire(struct st_sync *y, struct st_retired *out);
+[[nodiscard]] enum st_code st_sync_retire(struct st_sync *y, struct st_retired *out);
 /* Whether y->refs[index] is the newest reference of another copy. */
 bool st_sync_is_newest_of_another(const struct st_sync *y, size_t index);
 

@@ -25,7 +25,7 @@ bool st_ref_name_parse(const char *text, uint64_t *replica, uint64_t *generation
 /* Turns to a generation of our own reference, of which nothing is known yet. */
 void st_sync_turn_to(struct st_sync *y, uint64_t generation);
 /* Deletes the references of the clone that later generations have replaced. */
-enum st_code st_sync_drop_leftovers(struct st_sync *y);
+[[nodiscard]] enum st_code st_sync_drop_leftovers(struct st_sync *y);
 
 static inline enum st_code st_sync_no_memory(struct st_sync *y)
 {
@@ -66,7 +66,7 @@ enum st_code st_sync_list(struct st_sync *y);
 /* The same with one fetch, after which all is here. */
 enum st_code st_sync_list_by_fetch(struct st_sync *y);
 /* Fetches all of Strata's refs into y->space, and removes those that the remote no longer has. */
-enum st_code st_sync_fetch(struct st_sync *y);
+[[nodiscard]] enum st_code st_sync_fetch(struct st_sync *y);
 /* Adds the way out to the fault of a fetch or a listing. */
 void st_sync_advise(struct st_sync *y, enum st_code code);
 /* Whether the log has the record that a piece ends with. If the record is archived, its
@@ -76,7 +76,8 @@ enum st_code st_sync_has_end(struct st_sync *y, struct st_log_reader *r,
 /* The same, with a reader of its own on y->log. */
 enum st_code st_sync_has(struct st_sync *y, const struct st_piece *piece, bool *yes);
 /* st_git_must() with `input` as standard input. Releases the input. */
-enum st_code st_sync_feed(struct st_sync *y, struct st_git_call call, struct st_buf *input);
+[[nodiscard]] enum st_code st_sync_feed(struct st_sync *y, struct st_git_call call,
+                                        struct st_buf *input);
 
 /* --- known_commits.c -------------------------------------------------------------------------- */
 
@@ -98,13 +99,14 @@ void st_sync_note_published(struct st_sync *y);
 enum st_code st_layout_begin(struct st_sync *y, const char *name, char root[ST_PATH_SIZE]);
 /* Writes the pieces as logs under `root`, as in a state directory. Each writer but the first must
  * begin with a segment. ST_DAMAGED: a blob is not what it should be. */
-enum st_code st_layout_write(struct st_sync *y, const char *root, const struct st_catalog *c);
+[[nodiscard]] enum st_code st_layout_write(struct st_sync *y, const char *root,
+                                           const struct st_catalog *c);
 /* Whether these logs are whole and end as they should. ST_DAMAGED. */
 enum st_code st_layout_verify(struct st_sync *y, const char *root, const struct st_catalog *c);
 /* Writes the catalog's snapshot to `path`, and verifies it. ST_DAMAGED. */
 enum st_code st_layout_snapshot(struct st_sync *y, const char *path, const struct st_catalog *c);
 /* Lays out what this copy lacks of all references. Refuses those that turn out to be unusable. */
-enum st_code st_sync_stage_news(struct st_sync *y);
+[[nodiscard]] enum st_code st_sync_stage_news(struct st_sync *y);
 
 /* --- publishing ------------------------------------------------------------------------------- */
 
@@ -141,14 +143,14 @@ struct st_publication {
 };
 
 /* Commits what is new, up to y->push_size_max, and moves our own reference here. */
-enum st_code st_sync_publish(struct st_sync *y);
+[[nodiscard]] enum st_code st_sync_publish(struct st_sync *y);
 /* Pushes our own reference if the remote lacks y->commit, and with it y->joint, which it ends. */
-enum st_code st_sync_push(struct st_sync *y);
+[[nodiscard]] enum st_code st_sync_push(struct st_sync *y);
 
 /* Sets y->renewed if a new generation is due. The receive lock is held. */
 enum st_code st_renewal_decide(struct st_publication *k);
 /* Adds the parts of our snapshot to k->next. */
-enum st_code st_renewal_add_snapshot(struct st_publication *k);
+[[nodiscard]] enum st_code st_renewal_add_snapshot(struct st_publication *k);
 /* Notes that our reference lacks what the logs have lost. */
 void st_renewal_keep(const struct st_publication *k);
 
@@ -157,11 +159,11 @@ void st_renewal_keep(const struct st_publication *k);
  * will). */
 enum st_code st_pieces_extend(struct st_publication *k, const struct st_target *t, size_t had);
 /* Appends a piece with these bytes to k->next. */
-enum st_code st_publication_add_piece(struct st_publication *k, struct st_piece piece,
-                                      struct st_str bytes);
+[[nodiscard]] enum st_code st_publication_add_piece(struct st_publication *k, struct st_piece piece,
+                                                    struct st_str bytes);
 /* Commits k->next, moves our own reference here, and sets y->commit. */
-enum st_code st_publication_commit(struct st_publication *k, struct st_str manifest,
-                                   struct st_str taken);
+[[nodiscard]] enum st_code st_publication_commit(struct st_publication *k, struct st_str manifest,
+                                                 struct st_str taken);
 /* Makes the commit of y->joint, unless a publication has made it. */
 void st_sync_commit_joint(struct st_sync *y);
 /* Appends our heartbeats. */

@@ -21,10 +21,11 @@ struct cli_task_import {
 };
 
 /* Imports the tasks into c->s, and prints the answer. Returns the exit status. */
-int cli_import_tasks(struct cli *c, const struct cli_task_import *request, struct import *im);
+[[nodiscard]] int cli_import_tasks(struct cli *c, const struct cli_task_import *request,
+                                   struct import *im);
 /* The same, but prints only errors, and replaces *changes. */
-int cli_import_merge(struct cli *c, const struct cli_task_import *request, struct import *im,
-                     struct import_changes *changes);
+[[nodiscard]] int cli_import_merge(struct cli *c, const struct cli_task_import *request,
+                                   struct import *im, struct import_changes *changes);
 /* Names each changed task in a note, or in a warning if it loses a hold or an edit. */
 void cli_import_tell_changes(struct cli *c, const struct import_changes *changes);
 /* Notes the tasks that are on hold, and the like. Returns their count. */

@@ -44,14 +44,14 @@ struct notify_error {
 bool notify_find_events(struct notifier *n, const json_t *targets);
 /* Sends the target's next event or summary, if one is due. `events`: all that are true now and that
  * it wants, by id; null for one that can wait. Returns whether it has sent something. */
-bool notify_advance(const struct notifier *n, const json_t *target, json_t *events);
+[[nodiscard]] bool notify_advance(const struct notifier *n, const json_t *target, json_t *events);
 /* A new event that begins now. Takes the title. */
 json_t *notify_event(const char *kind, const char *subject, json_t *title);
 /* A new shell command that shows this pending item with its answers. `id` NULL: all items. */
 json_t *notify_command(const struct notifier *n, const char *id);
 /* Overwrites the secrets in the event. */
-bool notify_send(const struct notifier *n, const json_t *target, json_t *event,
-                 struct notify_error *error);
+[[nodiscard]] bool notify_send(const struct notifier *n, const json_t *target, json_t *event,
+                               struct notify_error *error);
 
 /* The start of a server's answer or a program's output; enough for the headers of any service. */
 struct notify_output {

@@ -11,8 +11,8 @@
  *
  * True: that has set m->tree and m->skips_picks. False: the merge of the whole work stands.
  */
-bool land_apply_around_picks(struct land_git *g, const char *tree, struct land_merge *m,
-                             bool has_conflict);
+[[nodiscard]] bool land_apply_around_picks(struct land_git *g, const char *tree,
+                                           struct land_merge *m, bool has_conflict);
 /* After a conflict: whether the base got all the commits as one, and has built on that. Then sets m->tree. */
 bool land_skip_squashed(struct land_git *g, struct land_merge *m);
 /* After a clean merge that changes the base: whether that had all the work once, under other ids. Then the

@@ -58,8 +58,8 @@ bool land_is_present(struct land_git *g, enum land_merged found);
 /* After Git has failed to merge in `tree`: LAND_MERGE_CONFLICT with m->conflicts, or LAND_MERGE_TROUBLE. */
 enum land_merged land_merge_why_not(struct land_git *g, const char *tree, struct land_merge *m);
 /* Notes that the result is about to land. */
-bool land_merge_note(struct land_git *g, const struct land_scratch *scratch, const char *commit,
-                     const char *result);
+[[nodiscard]] bool land_merge_note(struct land_git *g, const struct land_scratch *scratch,
+                                   const char *commit, const char *result);
 bool land_merge_is_noted(struct land_git *g, const struct land_scratch *scratch, const char *commit,
                          const char *result);
 

@@ -41,8 +41,8 @@ void land_precedence_release(struct land_precedence *p);
 
 /* Notes the conflict of this merge. False: it uses an attempt, since the task has not resolved its last
  * conflict, or has nothing to do with a run. */
-bool land_note_lost_race(struct lander *l, const strata_landing *task,
-                         const struct land_merge *merge);
+[[nodiscard]] bool land_note_lost_race(struct lander *l, const strata_landing *task,
+                                       const struct land_merge *merge);
 /* Does nothing unless a run gives turns. */
 void land_precedence_give(struct lander *l, const strata_landing *task);
 void land_precedence_end(struct lander *l, const char *task);

@@ -15,8 +15,8 @@
 /* Call it after the first setup, before any check. */
 void land_stale_note_setup(const struct tree_preparation *p);
 /* False: something that a check has written may be left. */
-bool land_stale_remove_builds(const struct tree_preparation *p);
+[[nodiscard]] bool land_stale_remove_builds(const struct tree_preparation *p);
 /* Leaves only the files of the commit. False: only a new worktree can do that. */
-bool land_stale_remove_all(const struct tree_preparation *p, const char *commit);
+[[nodiscard]] bool land_stale_remove_all(const struct tree_preparation *p, const char *commit);
 
 #endif

@@ -12,9 +12,10 @@
 #include <jansson.h>
 
 /* Each of the three sets g->trouble if it returns false. */
-bool land_warm_note(struct land_git *g, const struct land_scratch *scratch, const char *task);
+[[nodiscard]] bool land_warm_note(struct land_git *g, const struct land_scratch *scratch,
+                                  const char *task);
 /* Gives the object a key for each such task, in the order of their checks. Its value is the path of the notes. */
 bool land_warm_read(struct land_git *g, json_t *tasks);
-bool land_warm_settle(struct land_git *g, const char *path, const char *task);
+[[nodiscard]] bool land_warm_settle(struct land_git *g, const char *path, const char *task);
 
 #endif

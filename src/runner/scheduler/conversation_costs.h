@@ -14,6 +14,6 @@
 /* Sets `booked` of each conversation that the file knows. */
 void conversation_costs_recall(const char *state_dir, struct agent_costs *costs);
 /* Stores the total of each conversation. False with errno. */
-bool conversation_costs_store(const char *state_dir, const struct agent_costs *costs);
+[[nodiscard]] bool conversation_costs_store(const char *state_dir, const struct agent_costs *costs);
 
 #endif

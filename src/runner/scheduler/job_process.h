@@ -25,7 +25,7 @@ bool run_job_start(struct host *h, const struct work_settings *settings, struct 
 /* Tells it to give its task back and exit. */
 void run_job_dismiss(struct run_job *job);
 /* Waits for its end, and returns its exit status. */
-int run_job_finish(struct run_job *job);
+[[nodiscard]] int run_job_finish(struct run_job *job);
 
 /* Adds this program, COMMAND and the options that say which workspace is meant. Returns the count. */
 size_t run_own_command(struct host *h, const char *command, const char **argv);

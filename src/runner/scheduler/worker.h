@@ -124,7 +124,7 @@ bool work_bypassed_commit(struct worker *w, char commit[ST_OBJECT_ID_SIZE]);
 void work_begin_checkpoint(struct worker *w, struct st_str text);
 void work_end_checkpoint(struct worker *w);
 /* Stores what the command has written since the last look. False: the disk is full, so try again. */
-bool work_store_checkpoint(struct worker *w);
+[[nodiscard]] bool work_store_checkpoint(struct worker *w);
 /* The same, if that is cheap enough for each tick. */
 void work_store_small_checkpoint(struct worker *w);
 /* Stores what a killed worker has left for the attempt's task. */
@@ -206,7 +206,7 @@ bool work_budget_is_in_use(struct worker *w);
 int work_spend_begin(struct worker *w, bool *granted);
 /* Call it once, when the command has ended: what to book. STRATA_AMOUNT_NONE: that is unknown. */
 uint64_t work_spend_cost(struct worker *w);
-int work_spend_end(struct worker *w, uint64_t cost, bool succeeded);
+[[nodiscard]] int work_spend_end(struct worker *w, uint64_t cost, bool succeeded);
 /* Records the cost of an attempt that no budget counts, so that the screens can show it. */
 void work_count_cost(struct worker *w);
 

@@ -65,6 +65,6 @@ uint64_t work_budget_least_estimate(const struct work_budget *b);
 /* Raises a counter that the report reads, also without a budget. */
 void work_count_for_report(struct host *h, const char *counter, uint64_t amount);
 /* Ends the spend. It can be repeated. */
-int work_budget_end(struct work_budget *b, uint64_t cost);
+[[nodiscard]] int work_budget_end(struct work_budget *b, uint64_t cost);
 
 #endif

@@ -17,7 +17,7 @@ struct work_directory {
 };
 
 /* Without a state directory (NULL), makes a private one among the temporary files. False with errno. */
-bool work_directory_make(struct work_directory *d, const char *state_dir);
+[[nodiscard]] bool work_directory_make(struct work_directory *d, const char *state_dir);
 void work_directory_remove(struct work_directory *d);
 
 void work_directory_each(const char *state_dir, void (*visit)(void *arg, const char *dir),

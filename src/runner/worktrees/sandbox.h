@@ -78,7 +78,7 @@ struct confined_view {
     struct client_needs client;
 };
 
-bool confined_view_make(const struct confinement *c, struct confined_view *view);
+[[nodiscard]] bool confined_view_make(const struct confinement *c, struct confined_view *view);
 void confined_view_release(struct confined_view *view);
 /* Whether a variable, given as NAME=VALUE, has a login, or leads to one. */
 bool confined_view_hides_variable(const struct confinement *c, const struct confined_view *view,
@@ -91,11 +91,12 @@ struct st_pathname sandbox_expand(struct st_str word);
 
 /* Makes the tree anew, with copies of the person's references and no files. HEAD is at `start`, on
  * `branch` ("refs/heads/NAME") unless that is NULL. */
-bool tree_confined_make(const struct confinement *c, const char *branch, const char *start);
+[[nodiscard]] bool tree_confined_make(const struct confinement *c, const char *branch,
+                                      const char *start);
 /* The same kind of repository for a member's folder in the worktree `outer`, whose objects it borrows too. It stands
  * at the member's tip, and has no index yet. */
-bool tree_member_repository_make(const struct confinement *c, const struct st_member *m,
-                                 const char *outer);
+[[nodiscard]] bool tree_member_repository_make(const struct confinement *c,
+                                               const struct st_member *m, const char *outer);
 /* Gives it the user's present tags and branches, in place of all that it has packed. */
 bool tree_member_references_renew(const struct confinement *c);
 /* A partial clone fetches files on demand, but a sandbox has no login for that. So this fetches those

@@ -69,15 +69,15 @@ int task_tree_lock_list(struct own_tree *t);
 bool task_tree_find_git_dir(const struct own_tree *t, char dir[ST_PATH_SIZE]);
 bool task_tree_is_ready(const struct own_tree *t);
 /* Checks the tree out from its branch, or else from `commit` if that is not "", or from the target. */
-bool task_tree_make(struct own_tree *t, const char *commit);
+[[nodiscard]] bool task_tree_make(struct own_tree *t, const char *commit);
 /* Makes it afresh, with all files and on no branch. */
-bool task_tree_make_detached(struct own_tree *t, const char *commit);
+[[nodiscard]] bool task_tree_make_detached(struct own_tree *t, const char *commit);
 /* Removes it if the task is finished, and nothing would be lost. Returns whether it is gone. */
-bool task_tree_remove_if_landed(struct own_tree *t);
+[[nodiscard]] bool task_tree_remove_if_landed(struct own_tree *t);
 /* Whatever the task's state, says what would be lost with the tree and its branch. NULL: nothing. */
 const char *task_tree_why_needed(struct own_tree *t);
 /* Removes both if that is nothing. Returns whether they are gone. */
-bool task_tree_remove_if_spare(struct own_tree *t);
+[[nodiscard]] bool task_tree_remove_if_spare(struct own_tree *t);
 /* Removes both, whatever they hold, unless the branch is checked out elsewhere. */
 bool task_tree_discard(struct own_tree *t);
 /* Git removes a tree's directory first, and its own entry second. This finishes the second step. */
@@ -127,7 +127,7 @@ bool task_may_have_made(struct host *h, const char *task, uint64_t made_ms);
 /* Before, during and after an attempt; see api/commits/git_stash.h. The second starts Git only if the stash
  * has changed. If the third fails, the list stays for the next attempt. */
 bool task_tree_watch_stash(struct own_tree *t, struct st_buf *advice) TREE_MUST_CHECK;
-bool task_tree_note_stashes(struct own_tree *t);
+[[nodiscard]] bool task_tree_note_stashes(struct own_tree *t);
 void task_tree_settle_stashes(struct own_tree *t);
 
 /* --- task_worktree_repair.c ----------------------------------------------------------------------- */
@@ -139,13 +139,13 @@ bool task_tree_is_of_former_place(struct host *h, const struct task_trees *old, 
 /* Whether it has been ready, but no longer leads to a repository. */
 bool task_tree_is_cut_off(const struct own_tree *t);
 /* Reconnects such a worktree. If its commit is unknown, the files move to a folder, which is named. */
-bool task_tree_repair(struct own_tree *t);
+[[nodiscard]] bool task_tree_repair(struct own_tree *t);
 
 /* --- task_worktree_sandbox.c --------------------------------------------------------------------- */
 
 bool task_tree_is_confined(const struct own_tree *t);
 /* It has no files yet. `start` is a commit, or the full name of a reference. */
-bool task_tree_make_confined(struct own_tree *t, const char *start, bool is_detached);
+[[nodiscard]] bool task_tree_make_confined(struct own_tree *t, const char *start, bool is_detached);
 /* Brings the tree under the rules as they are now. It may then have to be made again. */
 bool task_tree_confine(struct own_tree *t);
 
@@ -154,7 +154,7 @@ bool task_tree_confine(struct own_tree *t);
 /* The agent may have moved the tree's copy of the target, and others the target itself. */
 bool task_tree_copy_target(struct own_tree *t);
 /* Both copy to the person's repository. `ref` then names the commit there. */
-bool task_tree_fetch_commit(struct own_tree *t, const char *commit, const char *ref);
+[[nodiscard]] bool task_tree_fetch_commit(struct own_tree *t, const char *commit, const char *ref);
 bool task_tree_fetch_branch(struct own_tree *t);
 /* After an attempt: fetches the branch, and gives work that was handed in to the target's remote. */
 void task_tree_pass_on(struct own_tree *t);
@@ -174,9 +174,9 @@ bool task_tree_adopt_for_attempt(struct own_tree *t, struct st_buf *advice);
 /* --- task_worktree_review.c ----------------------------------------------------------------------- */
 
 /* Call it before a reviewer starts. */
-bool task_tree_note_review(struct own_tree *t);
+[[nodiscard]] bool task_tree_note_review(struct own_tree *t);
 /* Puts the tree back as it was before a review. What was changed since goes to a branch, which is named. */
-bool task_tree_undo_review(struct own_tree *t, struct st_buf *advice);
+[[nodiscard]] bool task_tree_undo_review(struct own_tree *t, struct st_buf *advice);
 
 /* --- task_worktree_earlier.c ---------------------------------------------------------------------- */
 
@@ -217,8 +217,8 @@ void task_tree_name_setup_output(struct own_tree *t);
 void task_tree_name_ignored_sources(struct own_tree *t, bool is_submitted);
 void task_tree_name_inherited(struct own_tree *t);
 /* Makes the worktree ready. Call it right after tree_prepare(), whose list it needs. */
-bool task_tree_write_ready(struct own_tree *t, const struct earlier_files *earlier,
-                           struct st_str included);
+[[nodiscard]] bool task_tree_write_ready(struct own_tree *t, const struct earlier_files *earlier,
+                                         struct st_str included);
 /* Lists the unignored files that the check created in the last preflight, each with a NUL behind it. */
 struct st_pathname task_tree_check_output_file(strata *s, const struct tree_rules *rules);
 
@@ -226,7 +226,7 @@ struct st_pathname task_tree_check_output_file(strata *s, const struct tree_rule
 
 /* An agent may have switched to another branch, even to the target. Puts the tree back on the task's
  * branch, or else on none, and changes no file. So no commit of Strata moves a branch of the person's. */
-bool task_tree_leave_other_branch(struct own_tree *t);
+[[nodiscard]] bool task_tree_leave_other_branch(struct own_tree *t);
 /* Reads Git's file, and starts no process. With the reftable format, it is always false. */
 bool task_tree_is_on_own_branch(const struct own_tree *t);
 /* tree_git_in() for the task's worktree, and for the operator's. */
@@ -321,7 +321,7 @@ int task_tree_check_commit(struct own_tree *t, const char *commit, char output[T
 /* Says the text, and makes it a comment of the task, unless that has it. False: it was not stored.
  * With t->says_only_news, such a repeat is not said either. The second function never says it. */
 bool task_tree_name_place(struct own_tree *t, const char *text);
-bool task_tree_note_place(struct own_tree *t, const char *text);
+[[nodiscard]] bool task_tree_note_place(struct own_tree *t, const char *text);
 /* Names the stashes and the branches that have work of this tree. `handed_in` has landed, or is "".
  * False: not all are named, so the tree has to stay. */
 bool task_tree_name_left_work(struct own_tree *t, const char *handed_in);
@@ -353,7 +353,8 @@ bool task_tree_has_no_nested_work(struct own_tree *t);
 const char *task_tree_ignored_sources(struct own_tree *t);
 /* Commits what the agent has left. `linear`: the commits must be fit for a rebase.
  * *changed: the tree differs from the target that it builds on. Pass the result to tree_git_conclude(). */
-bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool *changed);
+[[nodiscard]] bool task_tree_commit(struct own_tree *t, const char *message, bool linear,
+                                    bool *changed);
 /* Makes a commit of HEAD and all uncommitted work. It moves no branch, and changes no file and no index. */
 bool task_tree_snapshot(struct own_tree *t, const char *message, char commit[ST_OBJECT_ID_SIZE]);
 /* False also if Git fails. What the set-up or Strata has written does not count. */

@@ -104,7 +104,7 @@ enum tree_prepared { TREE_PREPARED, TREE_SETUP_FAILED, TREE_TROUBLE };
 bool tree_setup_is_due(const struct tree_preparation *p);
 bool tree_has_had_setup(const char *tree);
 /* What the set-up has made is gone, so it is due again. False with errno: it would still be skipped. */
-bool tree_setup_forget(const char *tree);
+[[nodiscard]] bool tree_setup_forget(const char *tree);
 
 /* Copies the ignored files that the tree needs, and runs the set-up if it is due. The tree must have no
  * uncommitted work, because changes to committed files are undone; an open merge stays as it is. Unless there is
@@ -140,8 +140,8 @@ bool tree_align_members(struct tree_caller *caller, const char *root, const char
 /* --- worktree_conflicts.c ------------------------------------------------------------------------- */
 
 /* `names` is empty, and gets the files that are in conflict. */
-bool tree_conflicts_save(const struct tree_preparation *p, struct st_buf *names);
-bool tree_conflicts_restore(const struct tree_preparation *p, struct st_str names);
+[[nodiscard]] bool tree_conflicts_save(const struct tree_preparation *p, struct st_buf *names);
+[[nodiscard]] bool tree_conflicts_restore(const struct tree_preparation *p, struct st_str names);
 
 /* --- worktree_environment.c ----------------------------------------------------------------------- */
 

@@ -35,7 +35,7 @@ int st_own_memory_facts(strata *s, const char *path, unsigned *facts);
 /* Brings the copy up to date. `screened` is the result of the screening, which this passes on. */
 int st_own_memory_copy(struct st_tracked *t, struct st_str file, int screened);
 /* The file is missing, so its copy is emptied. */
-int st_own_memory_forget(struct st_tracked *t);
+[[nodiscard]] int st_own_memory_forget(struct st_tracked *t);
 
 /* The names of the other replicas, each with a NUL. */
 int st_own_memory_list_replicas(strata *s, struct st_buf *names);

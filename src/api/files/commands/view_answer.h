@@ -5,7 +5,7 @@
 #include "api/files/list/worktree.h"
 
 /* If this conflict is such a case, does what the chosen value says. It can be repeated. */
-int st_view_missing_settle(strata *s, const char *entity, const char *attribute,
-                           struct st_str chosen);
+[[nodiscard]] int st_view_missing_settle(strata *s, const char *entity, const char *attribute,
+                                         struct st_str chosen);
 
 #endif

@@ -22,7 +22,7 @@ void st_creating_recover(strata *s);
 bool st_creating_prepare(struct st_tracked *t, struct st_str text, struct st_buf *unflushed);
 /* Names the prepared and flushed `text`, and sets the entry's content and stamp. False: that has
  * failed, perhaps because the file has appeared. In any case, nothing is prepared afterwards. */
-bool st_creating_finish(struct st_tracked *t, struct st_str text);
+[[nodiscard]] bool st_creating_finish(struct st_tracked *t, struct st_str text);
 /* Removes the prepared text, if there is one. */
 void st_creating_discard(struct st_tracked *t);
 

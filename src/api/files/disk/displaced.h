@@ -23,8 +23,8 @@ struct st_displaced {
 /* The path of the kept file, or with ".read" that of its note. */
 struct st_pathname st_displaced_name(const strata *s, uint64_t inode, const char *ending);
 /* Notes the text as last recorded. */
-bool st_displaced_note(strata *s, const char *path, const struct st_file_stamp *stamp,
-                       struct st_str text, bool in_place);
+[[nodiscard]] bool st_displaced_note(strata *s, const char *path, const struct st_file_stamp *stamp,
+                                     struct st_str text, bool in_place);
 /* Sets only `inode`, `path` and `in_place`. False: no such file is kept. */
 bool st_displaced_find(const strata *s, uint64_t inode, struct st_displaced *out);
 void st_displaced_forget(strata *s, uint64_t inode);

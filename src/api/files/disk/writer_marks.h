@@ -66,7 +66,8 @@ struct st_file_mark *st_file_marks_find(struct st_file_marks *marks, const char 
 void st_file_marks_put(struct st_file_marks *marks, struct st_file_mark mark);
 /* `mark` may be NULL. */
 void st_file_marks_drop(struct st_file_marks *marks, struct st_file_mark *mark);
-int st_file_marks_save(strata *s, const char *path, const struct st_file_marks *marks);
+[[nodiscard]] int st_file_marks_save(strata *s, const char *path,
+                                     const struct st_file_marks *marks);
 void st_file_marks_forget(strata *s, const char *path);
 /* The save of t->writer is recorded, and the file is written. */
 void st_file_marks_advance(struct st_tracked *t);

@@ -17,7 +17,7 @@
 /* Sets each open change that has a receipt to ST_CHANGE_COVERED. */
 int st_commit_receipts_read(struct st_git_activity *a);
 /* Writes those of the covered changes that need one. */
-int st_commit_receipts_write(struct st_git_activity *a);
+[[nodiscard]] int st_commit_receipts_write(struct st_git_activity *a);
 
 /* Whether a replica has committed a change of the same text on another branch. This one may be its squash. */
 bool st_change_starts_like_branch(strata *s, const struct st_commit_change *c);

@@ -40,7 +40,7 @@ const char *st_files_real_root(const strata *s);
 struct st_pathname st_entry_item_folder(strata *s, const struct st_file_entry *e);
 
 /* Under the lock. The target stays. Drop the entries below the name too, or they will be missing. */
-int st_followed_link_remove(strata *s, const char *name);
+[[nodiscard]] int st_followed_link_remove(strata *s, const char *name);
 /* The installer may replace a skill's folder with a link to ~/.agents. Then its old files count as deleted. */
 bool st_path_is_behind_skill_link(strata *s, const char *path);
 

@@ -41,8 +41,8 @@ struct st_memory_base {
 
 struct st_memory_base st_memory_base_read(struct st_arena *texts, const char *root,
                                           const char *kind, const char *key);
-bool st_memory_base_write(const char *root, const char *kind, const char *key,
-                          const struct st_memory_base *base);
+[[nodiscard]] bool st_memory_base_write(const char *root, const char *kind, const char *key,
+                                        const struct st_memory_base *base);
 
 /* As st_linked_path_of(), for an absolute path in a mirror. */
 bool st_mirrored_path_of(strata *s, const char *real, struct st_pathname *out);

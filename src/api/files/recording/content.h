@@ -6,11 +6,12 @@
 #include "api/files/versions/tracked.h"
 
 /* If the screened file needs a pointer, records its bytes. Call it before the pointer is recorded. */
-int st_tracked_store_bytes(struct st_tracked *t, struct st_str file);
+[[nodiscard]] int st_tracked_store_bytes(struct st_tracked *t, struct st_str file);
 /* Records the bytes a second time, if the records have them. */
-int st_tracked_store_bytes_again(struct st_tracked *t, struct st_pointer pointer, bool *is_stored);
+[[nodiscard]] int st_tracked_store_bytes_again(struct st_tracked *t, struct st_pointer pointer,
+                                               bool *is_stored);
 /* As st_tracked_apply(), for a save of an earlier version. Another replica may have dropped its bytes, so they go along. */
-int st_tracked_apply_past(struct st_tracked *t);
+[[nodiscard]] int st_tracked_apply_past(struct st_tracked *t);
 
 /* Whether the bit on disk, the one in the list and the shared one agree. Needs t->now. Without
  * `reads_disk`, the list stands for the disk. */
@@ -25,9 +26,9 @@ enum st_mode_origin {
 /* Collects the operation that sets or clears the shared bit. */
 void st_tracked_collect_mode(struct st_tracked *t, bool is_executable);
 /* Records a change of the bit, or else gives the file the shared one. The file is at t->path. */
-int st_tracked_update_mode(struct st_tracked *t, enum st_mode_origin origin);
+[[nodiscard]] int st_tracked_update_mode(struct st_tracked *t, enum st_mode_origin origin);
 /* Likewise for "only its owner may read it". Strata never gives a file more readers. If the file has them,
  * `may_open` says whether that is the user's choice. */
-int st_tracked_update_readers(struct st_tracked *t, bool may_open);
+[[nodiscard]] int st_tracked_update_readers(struct st_tracked *t, bool may_open);
 
 #endif

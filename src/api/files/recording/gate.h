@@ -12,12 +12,12 @@ int st_tracked_check(struct st_tracked *t, const char *path, struct st_str text)
 
 /* The gate: the only way for text into the records of a file. Unless t->is_screened, it refuses
  * operations with a new secret. Does not flush. */
-int st_tracked_append(struct st_tracked *t, const struct st_file_ops *ops);
+[[nodiscard]] int st_tracked_append(struct st_tracked *t, const struct st_file_ops *ops);
 /* Writes the collected operations. The text has to be read anew then. */
-int st_tracked_write(struct st_tracked *t);
+[[nodiscard]] int st_tracked_write(struct st_tracked *t);
 /* Its part after st_tracked_complete_ops(). */
-int st_tracked_write_complete(struct st_tracked *t);
+[[nodiscard]] int st_tracked_write_complete(struct st_tracked *t);
 /* Writes them, if there are any, and reads the text again. */
-int st_tracked_apply(struct st_tracked *t);
+[[nodiscard]] int st_tracked_apply(struct st_tracked *t);
 
 #endif

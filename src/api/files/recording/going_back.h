@@ -25,12 +25,12 @@ struct st_undone {
 /* Sets `out` to the lines that st_tracked_undo() would record. */
 int st_tracked_preview_undo(struct st_tracked *t, struct st_undone undone, struct st_buf *out);
 /* Records the file without those saves. Other changes stay. Writes no file. */
-int st_tracked_undo(struct st_tracked *t, struct st_undone undone);
+[[nodiscard]] int st_tracked_undo(struct st_tracked *t, struct st_undone undone);
 
 /* The inverse of all saves since a time needs no merge: it gives the `lines` of that time. Collects the operations
  * for those, and for the line endings and mode unless the time is 0. They restore a deleted file. */
 void st_tracked_collect_past(struct st_tracked *t, struct st_str lines, uint64_t as_of_ms);
 /* Also records them. */
-int st_tracked_put_back(struct st_tracked *t, struct st_str lines, uint64_t as_of_ms);
+[[nodiscard]] int st_tracked_put_back(struct st_tracked *t, struct st_str lines, uint64_t as_of_ms);
 
 #endif

@@ -5,6 +5,6 @@
 #include "api/files/versions/tracked.h"
 
 /* Records that merge, if one of its heads is such a save. Needs t->text, and may read it anew. Outside a read. */
-int st_older_merge_record(struct st_tracked *t);
+[[nodiscard]] int st_older_merge_record(struct st_tracked *t);
 
 #endif

@@ -11,6 +11,6 @@ void st_tracked_drop_own_note(struct st_tracked *t, const char *kind);
 /* Records the operator's answer to the pending item of a join. Needs t->text. */
 int st_tracked_answer_join(struct st_tracked *t, bool with_lines);
 /* Closes the pending item of a join once both answers would give the same lines. */
-int st_tracked_settle_joins(struct st_tracked *t);
+[[nodiscard]] int st_tracked_settle_joins(struct st_tracked *t);
 
 #endif

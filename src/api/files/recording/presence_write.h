@@ -12,7 +12,7 @@ void st_tracked_create_anew(struct st_tracked *t);
  * the deleted lines, and the file would go. */
 void st_tracked_undo_deletions(struct st_tracked *t);
 /* Restores a deleted file, or confirms its return. */
-int st_document_keep(strata *s, struct st_file_entry *e, bool *changed);
+[[nodiscard]] int st_document_keep(strata *s, struct st_file_entry *e, bool *changed);
 /* Collects the deletion of a file with these lines. */
 void st_tracked_collect_deletion(struct st_tracked *t, const struct st_document *lines);
 
@@ -23,10 +23,10 @@ void st_tracked_request_text(struct st_tracked *t);
 
 /* Records that the missing file was deleted; needs t->text. st_tracked_update() with ST_REQUEST_RESTORE then drops the entry, or
  * brings the file back for the edits that it did not show. */
-int st_tracked_delete(struct st_tracked *t);
+[[nodiscard]] int st_tracked_delete(struct st_tracked *t);
 /* The same for a deletion of the text after so many edits. */
-int st_tracked_delete_version(struct st_tracked *t, uint64_t edits);
+[[nodiscard]] int st_tracked_delete_version(struct st_tracked *t, uint64_t edits);
 /* Tells the replicas that share this path as a plain file. */
-int st_document_announce_view(strata *s, const char *path, bool is_view);
+[[nodiscard]] int st_document_announce_view(strata *s, const char *path, bool is_view);
 
 #endif

@@ -26,6 +26,6 @@ int st_tracked_merge_joining(struct st_tracked *t, struct st_str base, struct st
 int st_tracked_follow_conflicts(struct st_tracked *t, struct st_buf *text);
 
 /* Closes the conflicts about removals since that time, because those are being undone. */
-int st_tracked_close_removal_conflicts(struct st_tracked *t, uint64_t since_ms);
+[[nodiscard]] int st_tracked_close_removal_conflicts(struct st_tracked *t, uint64_t since_ms);
 
 #endif

@@ -8,6 +8,7 @@
 int st_tracked_list_saved(struct st_tracked *t, struct st_str saved, const char *reason);
 
 /* Only the record of that. */
-int st_tracked_record_saved(struct st_tracked *t, struct st_str saved, const char *reason);
+[[nodiscard]] int st_tracked_record_saved(struct st_tracked *t, struct st_str saved,
+                                          const char *reason);
 
 #endif

@@ -5,6 +5,6 @@
 #include "api/files/list/worktree.h"
 
 /* Needs the lock. */
-int st_removals_close_repaired(strata *s);
+[[nodiscard]] int st_removals_close_repaired(strata *s);
 
 #endif

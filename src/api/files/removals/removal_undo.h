@@ -10,6 +10,6 @@ int st_removal_texts_read(strata *s, const struct st_file_removal *removal,
                           struct st_removal_texts *out);
 void st_removal_texts_release(struct st_removal_texts *texts);
 /* Records what brings the lines or the file back. Later edits stay. Writes no file. */
-int st_removal_undo(strata *s, const struct st_file_removal *removal);
+[[nodiscard]] int st_removal_undo(strata *s, const struct st_file_removal *removal);
 
 #endif

@@ -10,6 +10,6 @@ int st_copy_screen(strata *s, const struct st_file_entry *e, struct st_str text,
                    struct st_str shared, enum st_file_refusal *refusal);
 
 /* The operator shares this held file, by an answer about `where`, which is the file or a DIR/ above it. */
-int st_copy_allow(strata *s, const struct st_file_entry *e, const char *where);
+[[nodiscard]] int st_copy_allow(strata *s, const struct st_file_entry *e, const char *where);
 
 #endif

@@ -19,7 +19,7 @@ const char *st_erased_cover(const struct st_buf *paths, struct st_str path);
 /* Outside a read: fills s->files->erased. */
 int st_erased_paths_load(strata *s);
 /* Under the lock: loads them, drops their entries, and gives each copy here an exception. Touches no file. */
-int st_erased_paths_untrack(strata *s);
+[[nodiscard]] int st_erased_paths_untrack(strata *s);
 /* Gives the notices about those that the background process has dropped. */
 void st_erased_paths_tell(strata *s);
 /* STRATA_DENIED if a loaded path covers this one. */

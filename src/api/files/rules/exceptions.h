@@ -15,9 +15,9 @@
 /* These three need the lock. The first and the last may move the entries. */
 int st_exceptions_follow(strata *s);
 /* Makes an exception of this list count for the whole replica. */
-int st_exception_store(strata *s, struct st_file_entry *exception);
+[[nodiscard]] int st_exception_store(strata *s, struct st_file_entry *exception);
 /* Sets *is_ended if there was one with this name. */
-int st_exception_end(strata *s, const char *name, bool *is_ended);
+[[nodiscard]] int st_exception_end(strata *s, const char *name, bool *is_ended);
 
 /* Unless the list has this exception, adds it, and drops the entries that it covers. False: out of memory. */
 bool st_exception_apply(struct st_file_list *list, const char *root, const char *name);

@@ -14,10 +14,10 @@ enum st_code st_held_back_read(strata *s, const char *replica, struct st_buf *ou
 /* Appends each member of a set once, with a NUL. */
 int st_set_load(strata *s, const char *entity, const char *name, struct st_buf *members);
 /* Records the difference between two such lists. */
-int st_set_change(strata *s, const char *entity, const char *name, struct st_str had,
-                  struct st_str wanted);
+[[nodiscard]] int st_set_change(strata *s, const char *entity, const char *name, struct st_str had,
+                                struct st_str wanted);
 /* In an entity, each replica has a set that is named after its id. Each member here ends with a NUL. */
-int st_own_set_write(strata *s, const char *entity, const struct st_buf *members);
+[[nodiscard]] int st_own_set_write(strata *s, const char *entity, const struct st_buf *members);
 /* The members come in bytewise order. */
 typedef void st_replica_set_visit(void *arg, uint64_t replica, struct st_str members);
 int st_other_sets_each(strata *s, const char *entity, st_replica_set_visit *visit, void *arg);

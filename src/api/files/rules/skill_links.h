@@ -12,14 +12,14 @@
 
 bool st_path_is_skill_link(strata *s, const char *path);
 /* Under the lock, after the files of the skills are up to date. */
-int st_skill_links_update(strata *s);
+[[nodiscard]] int st_skill_links_update(strata *s);
 
 /* Whether the operation takes a link out of a set. */
 bool st_skill_link_removed_by(const struct st_op *op, struct st_pathname *path);
 /* How many links the set for that link's folder has, and whether it has this one. */
 int st_skill_links_beside(strata *s, const char *path, size_t *count, bool *has_it);
 /* Puts the link into its set again. The next update makes it. */
-int st_skill_link_restore(strata *s, const char *path);
+[[nodiscard]] int st_skill_link_restore(strata *s, const char *path);
 
 /* Names the shared links that could not be made. */
 void st_skill_links_describe(strata *s, void (*say)(void *arg, const char *text), void *arg);

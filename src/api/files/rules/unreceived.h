@@ -21,6 +21,6 @@ void st_unreceived_look_again(strata *s);
 /* Adds the listed files to the received ones, so that they are judged again. */
 void st_unreceived_recall(strata *s, struct st_path_candidates *received);
 /* Under the lock: writes the list anew, after the update has tried these candidates. */
-int st_unreceived_store(strata *s, const struct st_path_candidates *received);
+[[nodiscard]] int st_unreceived_store(strata *s, const struct st_path_candidates *received);
 
 #endif

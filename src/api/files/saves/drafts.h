@@ -11,7 +11,7 @@ bool st_files_draft_begin(strata *s);
 /* Returns the number of the last draft since the beginning; 0: there was none. */
 uint64_t st_files_draft_end(strata *s);
 /* Returns when the remote has the drafts up to that number. */
-int st_files_push_drafts(strata *s, uint64_t number);
+[[nodiscard]] int st_files_push_drafts(strata *s, uint64_t number);
 /* Whether the host has refused the drafts for their content or their size. */
 bool st_files_drafts_are_declined(strata *s);
 /* Forgets the drafts. Until st_files_end(), each record then has its own push. */

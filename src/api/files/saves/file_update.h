@@ -6,7 +6,7 @@
 
 /* Records an edit, then writes the file if the shared text differs. ST_VIEW_FORCE also writes a
  * missing file. */
-int st_document_update(strata *s, struct st_file_entry *e, unsigned why);
+[[nodiscard]] int st_document_update(strata *s, struct st_file_entry *e, unsigned why);
 
 struct st_document_job {
     struct st_file_entry *e;
@@ -21,7 +21,7 @@ struct st_documents_update {
 };
 
 /* The same for all files of an update, which are judged together. */
-int st_documents_update(strata *s, const struct st_documents_update *call);
+[[nodiscard]] int st_documents_update(strata *s, const struct st_documents_update *call);
 
 /* Makes the file's text the shared text. */
 int st_document_take(strata *s, struct st_file_entry *e);
@@ -29,18 +29,19 @@ int st_document_take(strata *s, struct st_file_entry *e);
 /* As st_view_absorb(). */
 int st_document_absorb(strata *s, struct st_file_entry *e, struct st_str unseen, struct st_str now);
 /* As st_files_put_aside(), and `pending --unseen` lists the text. */
-int st_document_put_aside(strata *s, struct st_file_entry *e, struct st_str text, const char *why);
+[[nodiscard]] int st_document_put_aside(strata *s, struct st_file_entry *e, struct st_str text,
+                                        const char *why);
 
 /* Updates one file by itself. Leaves t->text up to date. */
-int st_tracked_update(struct st_tracked *t, enum st_file_request request);
+[[nodiscard]] int st_tracked_update(struct st_tracked *t, enum st_file_request request);
 /* Records a text that was in the file until Strata replaced it. A refused one goes back into the
  * file, or aside. Needs t->text. */
-int st_tracked_record_displaced(struct st_tracked *t, struct st_str file);
+[[nodiscard]] int st_tracked_record_displaced(struct st_tracked *t, struct st_str file);
 /* Records a save that Git has read and then overwritten, unless it must not be shared. Reads t->text anew. */
-int st_tracked_record_overwritten(struct st_tracked *t, struct st_str file, struct st_git_facts git,
-                                  bool *is_refused);
+[[nodiscard]] int st_tracked_record_overwritten(struct st_tracked *t, struct st_str file,
+                                                struct st_git_facts git, bool *is_refused);
 
 /* Records that the missing file was deleted, as it last showed. */
-int st_document_delete(strata *s, struct st_file_entry *e);
+[[nodiscard]] int st_document_delete(strata *s, struct st_file_entry *e);
 
 #endif

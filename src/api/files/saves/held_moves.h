@@ -5,7 +5,7 @@
 #include "api/files/decision/decision.h"
 
 /* Deletes the old names of the files that were moved to a held name, if that is shared now. */
-int st_held_moves_finish(strata *s);
+[[nodiscard]] int st_held_moves_finish(strata *s);
 
 /* Sets `held_move` of the vanished files. */
 int st_held_moves_observe(strata *s, struct st_file_facts *files, size_t count);

@@ -10,7 +10,8 @@ int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st
 /* Takes back what `track` recorded before the records of other replicas came. */
 int st_join_withdraw(struct st_tracked *t, const struct st_observation *seen);
 /* Carries out ST_ACTION_COMBINE, ST_ACTION_OFFER, ST_ACTION_GIVE_WAY or ST_ACTION_PREVAIL. */
-int st_join_record(struct st_tracked *t, const struct st_observation *seen,
-                   const struct st_file_facts *facts, const struct st_file_order *order);
+[[nodiscard]] int st_join_record(struct st_tracked *t, const struct st_observation *seen,
+                                 const struct st_file_facts *facts,
+                                 const struct st_file_order *order);
 
 #endif

@@ -7,7 +7,7 @@
 /* Each needs t->text, and reads it anew after a write. */
 
 /* Records the merge of the heads as a save. */
-int st_tracked_record_merge(struct st_tracked *t);
+[[nodiscard]] int st_tracked_record_merge(struct st_tracked *t);
 /* A deletion names lines, and a recorded merge may rename them. If nothing else has undone the deletion, repeats it. */
 int st_tracked_uphold_deletion(struct st_tracked *t);
 /* Asks for what this replica cannot read, and answers the requests of others. `file` is the screened content on

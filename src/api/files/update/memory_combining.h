@@ -20,6 +20,6 @@ struct st_combining {
 /* Appends the `sums` of one file. `path` is its shared one. */
 void st_memory_add_sums(const char *path, struct st_str text, struct st_buf *out);
 /* Needs the lock. */
-int st_memory_combine(struct st_combining *m);
+[[nodiscard]] int st_memory_combine(struct st_combining *m);
 
 #endif

@@ -38,7 +38,7 @@ void st_file_merge_release(struct st_file_merge *merge);
  * `notes`, which may be NULL. */
 enum st_code st_file_merge_read(struct st_tracked *t, struct st_buf *notes);
 /* Stores such a list. The read may see newer records afterwards. */
-enum st_code st_file_merge_store_notes(strata *s, struct st_buf *notes);
+[[nodiscard]] enum st_code st_file_merge_store_notes(strata *s, struct st_buf *notes);
 /* The merge after so many edits, without conflicts. Release it in any case. */
 enum st_code st_file_merge_compute(const struct st_tracked *t, uint64_t edits,
                                    struct st_file_merge *out);

@@ -17,8 +17,9 @@ struct st_layout_outcome {
 
 /* Records an edit of the layout. `replaces_all` counts only if no other replica has a line in it.
  * STRATA_LIMIT: a line is too long, and nothing was recorded. */
-int st_adopted_layout_record(strata *s, const struct st_file_entry *e, struct st_layout_edit edit,
-                             struct st_layout_outcome *out);
+[[nodiscard]] int st_adopted_layout_record(strata *s, const struct st_file_entry *e,
+                                           struct st_layout_edit edit,
+                                           struct st_layout_outcome *out);
 /* Makes the layout a version. It first records the lines of `local` that the layout has never had,
  * so it may fail with STRATA_LIMIT too. */
 int st_adopted_layout_compose(strata *s, const struct st_file_entry *e,

@@ -17,8 +17,8 @@ struct st_adopted_pull {
  * the second function once the file is up to date. */
 int st_adopted_pull(strata *s, struct st_file_entry *e, struct st_str file,
                     struct st_adopted_pull *out);
-int st_adopted_pull_end(strata *s, const struct st_file_entry *e,
-                        const struct st_adopted_pull *pull);
+[[nodiscard]] int st_adopted_pull_end(strata *s, const struct st_file_entry *e,
+                                      const struct st_adopted_pull *pull);
 /* Whether the edit of a pulled commit waits for its records. Needs no lock. */
 bool st_adopted_pull_waits(const strata *s, const struct st_file_entry *e);
 

@@ -18,8 +18,8 @@ struct st_adopted_next {
 
 /* Records the edits in a plain text of the file, and makes its next version. Unless `forced`, a
  * committed file gets one only after an edit. */
-int st_adopted_update(strata *s, struct st_file_entry *e, struct st_str text, bool forced,
-                      struct st_adopted_next *next);
+[[nodiscard]] int st_adopted_update(strata *s, struct st_file_entry *e, struct st_str text,
+                                    bool forced, struct st_adopted_next *next);
 /* Whether two texts are equal, apart from their markers. */
 bool st_adopted_is_same_text(struct st_str a, struct st_str b);
 

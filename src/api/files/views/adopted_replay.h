@@ -15,7 +15,7 @@ struct st_queue_edit {
 
 /* Both make and keep a new latest version. The first reads a text as if it were in the file. The second
  * records the difference of two texts, and puts `edited` aside if a part of that does not fit. */
-int st_adopted_record(strata *s, struct st_file_entry *e, struct st_str text);
+[[nodiscard]] int st_adopted_record(strata *s, struct st_file_entry *e, struct st_str text);
 int st_adopted_replay(strata *s, struct st_file_entry *e, struct st_queue_edit edit);
 /* Saves a text that is not recorded, for `pending --unseen`. */
 int st_adopted_hold(strata *s, struct st_file_entry *e, struct st_str text, const char *why);

@@ -7,7 +7,7 @@
 
 /* Adds the new tasks, with the numbers that their lines ask for where those are free, and makes
  * them known in the file. If it refuses them, it writes nothing. */
-int st_adopted_add_tasks(strata *s, const char *path, const struct st_new_tasks *new,
-                         struct st_arena *arena);
+[[nodiscard]] int st_adopted_add_tasks(strata *s, const char *path, const struct st_new_tasks *new,
+                                       struct st_arena *arena);
 
 #endif

@@ -46,7 +46,7 @@ static inline int put_aside(struct st_queue_update *u, struct st_str text, const
 
 /* These make u->next->version, which lends *text. The first needs the layout of u->latest; the second
  * follows the recording of the tasks of u->file. */
-int st_adopted_write_unedited(struct st_queue_update *u, struct st_str *text);
-int st_adopted_write_edited(struct st_queue_update *u, struct st_str *text);
+[[nodiscard]] int st_adopted_write_unedited(struct st_queue_update *u, struct st_str *text);
+[[nodiscard]] int st_adopted_write_edited(struct st_queue_update *u, struct st_str *text);
 
 #endif

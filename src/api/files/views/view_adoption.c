@@ -162,7 +162,7 @@ void st_view_note_outside(strata *s, const struct st_file_entry *e, struct st_st
 
     struct st_fault ignored; /* at worst, the note is given again */
     snprintf(digits, sizeof digits, "%zu\n", count);
-    st_file_put(s->log.env, note.text, st_str_of(digits), false, &ignored);
+    (void)st_file_put(s->log.env, note.text, st_str_of(digits), false, &ignored);
     if (count < reported)
         return;
 

@@ -43,8 +43,8 @@ struct st_archived {
     bool postponed; /* a process still reads the old files; the next run removes them */
 };
 
-enum st_code st_archive(struct st_log *log, const struct st_archive_plan *plan,
-                        struct st_archived *out);
+[[nodiscard]] enum st_code st_archive(struct st_log *log, const struct st_archive_plan *plan,
+                                      struct st_archived *out);
 
 /*
  * Receives the snapshot in `dir`, if it covers records that are neither here nor in the logs there.
@@ -52,13 +52,15 @@ enum st_code st_archive(struct st_log *log, const struct st_archive_plan *plan,
  * contradicts a log of this copy, and nothing has changed. Call it before any records are received;
  * `dir` may be NULL.
  */
-enum st_code st_archive_receive(struct st_log *log, const char *dir, uint64_t *records);
+[[nodiscard]] enum st_code st_archive_receive(struct st_log *log, const char *dir,
+                                              uint64_t *records);
 
 /* Changes whole lines in place. Returns 0 if it changed none. */
 typedef size_t st_lines_edit(void *arg, char *lines, size_t size);
 /* Passes each snapshot and archive to `edit`. With `write`, replaces those that change; the caller
  * holds the receive lock, and rebuilds the index afterwards. */
-enum st_code st_archive_edit(struct st_log *log, st_lines_edit *edit, void *arg, bool write);
+[[nodiscard]] enum st_code st_archive_edit(struct st_log *log, st_lines_edit *edit, void *arg,
+                                           bool write);
 
 struct st_snapshot_check {
     struct st_pathname damaged; /* "": all are whole */

@@ -37,8 +37,9 @@ bool st_archives_gap(const struct st_archives *a, size_t i, struct st_index_base
                      struct st_event_range *out);
 
 /* Writes the records after a cursor into new archives. */
-enum st_code st_archives_write(struct st_log *log, struct st_index *from, uint64_t after);
+[[nodiscard]] enum st_code st_archives_write(struct st_log *log, struct st_index *from,
+                                             uint64_t after);
 /* Deletes the archives whose last record is not later than until_ms, and counts them. */
-enum st_code st_archives_drop(struct st_log *log, uint64_t until_ms, uint64_t *count);
+[[nodiscard]] enum st_code st_archives_drop(struct st_log *log, uint64_t until_ms, uint64_t *count);
 
 #endif

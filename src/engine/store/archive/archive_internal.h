@@ -37,19 +37,19 @@ enum st_code st_archiving_prepare(struct st_archiving *n);
 enum st_code st_archiving_pack(struct st_archiving *n);
 
 /* archive_edit.c: as st_archive_edit(), for one file. */
-enum st_code st_archive_edit_file(struct st_log *log, const char *path, st_lines_edit *edit,
-                                  void *arg);
+[[nodiscard]] enum st_code st_archive_edit_file(struct st_log *log, const char *path,
+                                                st_lines_edit *edit, void *arg);
 
 /* archive_drops.c */
 /* Erases the dropped versions from the archives. It comes before the snapshot, since only the old snapshot lets
  * another run find them. */
-enum st_code st_archiving_erase(struct st_archiving *n);
+[[nodiscard]] enum st_code st_archiving_erase(struct st_archiving *n);
 /* A digest of what the drops must not change: all other entities, and the present lines of their own files. */
 enum st_code st_drops_digest(const struct st_drops *drops, struct st_index *x, uint64_t digest[2]);
 
 /* snapshot_draft.c */
 /* Steps 4 and 5. Sets n->next. */
-enum st_code st_archiving_write(struct st_archiving *n);
+[[nodiscard]] enum st_code st_archiving_write(struct st_archiving *n);
 /* A compressed copy of a snapshot. A text tool does not change it, so it serves a repair. */
 struct st_pathname st_spare_path(const char *state_dir, uint64_t generation);
 

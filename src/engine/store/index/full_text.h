@@ -24,7 +24,7 @@
 /* Adds to the text index: `all` that it lacks, or ST_SEARCH_BATCHES. *percent: how much of the history
  * it has now. Begins and ends its own transactions. ST_UNAVAILABLE: the index lock is taken; what is
  * found may then be old. */
-enum st_code st_search_update(struct st_index *x, bool all, unsigned *percent);
+[[nodiscard]] enum st_code st_search_update(struct st_index *x, bool all, unsigned *percent);
 
 /* Appends entity NUL attribute NUL to the empty *out for up to `limit` matches (0: all). Attributes
  * with all the words come first, ranked (but see above). Prefix matches follow. *more: a prefix had

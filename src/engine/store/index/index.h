@@ -80,7 +80,7 @@ struct st_dot st_index_applied(const struct st_index *x);
 enum st_code st_index_tell_context(struct st_index *x);
 /* Moves to an index in memory for good. For a caller that must write when the file is not
  * writable. */
-enum st_code st_index_leave_file(struct st_index *x);
+[[nodiscard]] enum st_code st_index_leave_file(struct st_index *x);
 /* Moves to an empty, private temporary file for good. So a log of any size can be applied again in
  * bounded memory. */
 enum st_code st_index_anew(struct st_index *x);

@@ -198,7 +198,7 @@ void st_index_end(struct st_index *x)
     x->reading = false;
     /* Replace a damaged file for the next read. */
     if (x->sql.corrupt && !x->sql.private && !x->log->read_only && !x->log->locked[ST_LOCK_APPEND])
-        st_index_replace_corrupt(x);
+        (void)st_index_replace_corrupt(x);
 }
 
 enum st_code st_index_catch_up(struct st_index *x, uint64_t wait_ms)

@@ -123,13 +123,13 @@ enum st_code st_index_open_private(struct st_index *x);
  * SQLite found the file damaged: begins a new one, unless another process has done so meanwhile.
  * Processes that have the old one open go on with it until they find the damage.
  */
-enum st_code st_index_replace_corrupt(struct st_index *x);
+[[nodiscard]] enum st_code st_index_replace_corrupt(struct st_index *x);
 
 /* index.c */
 /* A write transaction. The end commits if `code` is ST_OK; it returns that, or its own failure.
  * ST_UNAVAILABLE: the index lock is taken. */
 enum st_code st_index_write_begin(struct st_index *x, uint64_t wait_ms);
-enum st_code st_index_write_end(struct st_index *x, enum st_code code);
+[[nodiscard]] enum st_code st_index_write_end(struct st_index *x, enum st_code code);
 enum st_code st_index_position_load(struct st_index *x);
 /* Forgets everything that is in memory. */
 void st_index_forget(struct st_index *x);
@@ -141,9 +141,10 @@ void st_rows_init(struct st_index *x);
 /* As the store's get(), but lent strings stay valid. */
 enum st_code st_rows_value(struct st_index *x, struct st_str key, struct st_str *value);
 /* Writes to the database, past the cache. */
-enum st_code st_rows_store(struct st_index *x, struct st_str key, struct st_str stored);
+[[nodiscard]] enum st_code st_rows_store(struct st_index *x, struct st_str key,
+                                         struct st_str stored);
 /* Writes the changed rows to the database, and empties the cache. */
-enum st_code st_rows_flush(struct st_index *x);
+[[nodiscard]] enum st_code st_rows_flush(struct st_index *x);
 /* Adds the effect of the changed rows to `digest`. */
 void st_rows_digest(const struct st_index *x, uint64_t digest[2]);
 
@@ -153,8 +154,8 @@ void st_rows_digest(const struct st_index *x, uint64_t digest[2]);
 enum st_code st_index_compare(struct st_index *x, const struct st_tail *tail);
 /* Applies at most `limit` records towards the tail; *done when it is reached. ST_DAMAGED: the
  * index does not fit the log (`x->fault.message` empty) or the log is damaged. */
-enum st_code st_index_apply(struct st_index *x, const struct st_tail *tail, uint64_t limit,
-                            bool *done);
+[[nodiscard]] enum st_code st_index_apply(struct st_index *x, const struct st_tail *tail,
+                                          uint64_t limit, bool *done);
 /* The first loads only what st_state_open() does, the second all writers. */
 enum st_code st_index_state_open(struct st_index *x);
 enum st_code st_index_state_load(struct st_index *x);
@@ -163,7 +164,7 @@ enum st_code st_index_place(struct st_index *x, uint64_t no, struct st_writer_pl
 /* Finds the writer in x->writers, or adds it there. A new writer gets the next number. */
 enum st_code st_index_writer(struct st_index *x, struct st_writer w, size_t *slot);
 /* Applies a writer's records up to `last`. None of them may have to wait. */
-enum st_code st_index_apply_until(struct st_index *x, struct st_dot last);
+[[nodiscard]] enum st_code st_index_apply_until(struct st_index *x, struct st_dot last);
 /* Bounds the memory of a long transaction. */
 enum st_code st_index_spill(struct st_index *x);
 

@@ -18,8 +18,8 @@
 /* Within a read, which may see newer records afterwards: lets `update` change notes through
  * st_index_kv(). They are stored if the index lock is free. Otherwise they last for this read. `update`
  * may run twice, and must change nothing if its notes are up to date. */
-enum st_code st_index_notes_update(struct st_index *x, enum st_code (*update)(void *arg),
-                                   void *arg);
+[[nodiscard]] enum st_code st_index_notes_update(struct st_index *x,
+                                                 enum st_code (*update)(void *arg), void *arg);
 /* Bounds the memory of a long update. Ends all loans of rows. */
 enum st_code st_index_notes_spill(struct st_index *x);
 

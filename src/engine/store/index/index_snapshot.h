@@ -37,7 +37,7 @@ enum st_code st_index_each_record(struct st_index *x, uint64_t after, st_record_
 struct st_snapshot_source st_index_source(struct st_index *x);
 
 /* Replaces the content of the shared index in one transaction. */
-enum st_code st_index_install(struct st_index *shared, struct st_index *from);
+[[nodiscard]] enum st_code st_index_install(struct st_index *shared, struct st_index *from);
 /* Waits until no process reads earlier content, and gives its space back. False: one still does. */
 bool st_index_await_readers(struct st_index *shared);
 

@@ -52,9 +52,9 @@ struct st_line_repair {
 };
 
 /* Goes through all records that count in the log at `dir`. It need not be able to open. */
-enum st_code st_lines_repair(const struct st_env *env, const struct st_alloc *alloc,
-                             const char *dir, const struct st_line_repair *how,
-                             struct st_fault *fault);
+[[nodiscard]] enum st_code st_lines_repair(const struct st_env *env, const struct st_alloc *alloc,
+                                           const char *dir, const struct st_line_repair *how,
+                                           struct st_fault *fault);
 
 /* Undoes the replacements in the identity, if it needs that. The next open reports a failure. */
 void st_identity_repair(const struct st_env *env, const struct st_alloc *alloc, const char *dir,

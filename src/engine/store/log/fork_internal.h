@@ -36,6 +36,6 @@ enum st_code st_fork_find(struct st_fork *m, const char *published, uint64_t tai
 /* The writer of the new epoch. */
 struct st_writer st_fork_writer(const struct st_fork *m);
 /* Writes the new epoch's log; `trying` makes it a dry run. ST_CONFLICT: no repair is possible. */
-enum st_code st_fork_rewrite(struct st_fork *m, bool trying);
+[[nodiscard]] enum st_code st_fork_rewrite(struct st_fork *m, bool trying);
 
 #endif

@@ -57,8 +57,8 @@ struct st_fork_repaired {
  * out->records 0 means that nothing changed. The caller holds the receive lock, but not the
  * append lock.
  */
-enum st_code st_fork_repair(struct st_log *log, const char *published,
-                            struct st_fork_repaired *out);
+[[nodiscard]] enum st_code st_fork_repair(struct st_log *log, const char *published,
+                                          struct st_fork_repaired *out);
 
 /* Whether a state directory has an unfinished repair. If so, its logs must not be read. */
 bool st_fork_under_way(const struct st_env *env, const char *state_dir);

@@ -27,7 +27,8 @@ bool st_slot_parse(const char *line, size_t n, struct st_slot *slot);
 
 /* Writes the slot unless a later one is there. `fd`: kept open between beats of one handle, -1 at
  * first; the caller closes it. */
-enum st_code st_heartbeat_beat(struct st_log *log, const struct st_slot *slot, int *fd);
+[[nodiscard]] enum st_code st_heartbeat_beat(struct st_log *log, const struct st_slot *slot,
+                                             int *fd);
 /* Visits all slots of a state directory, in no order. */
 enum st_code st_heartbeat_each(const struct st_env *env, const char *state_dir,
                                void (*visit)(void *arg, const struct st_slot *slot), void *arg,

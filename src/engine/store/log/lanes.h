@@ -50,6 +50,6 @@ enum st_code st_lane_pack(struct st_log *log, const struct st_lane_write *write,
 enum st_code st_lane_checksum(struct st_log *log, struct st_dot dot, uint64_t *out);
 
 /* A job that resumes the clone may give it another name. */
-enum st_code st_lane_rename_clone(struct st_log *log, const char *name);
+[[nodiscard]] enum st_code st_lane_rename_clone(struct st_log *log, const char *name);
 
 #endif

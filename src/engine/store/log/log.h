@@ -182,8 +182,9 @@ struct st_log {
 /* Creates the directories and the identity in an existing, empty state directory and begins the
  * first epoch. `identity` gives workspace (0: a new one), name, format, and "join" as reason when it is
  * another replica of an existing workspace; the rest is filled in. */
-enum st_code st_log_create(const struct st_env *env, const struct st_alloc *alloc, const char *dir,
-                           struct st_identity *identity, struct st_fault *fault);
+[[nodiscard]] enum st_code st_log_create(const struct st_env *env, const struct st_alloc *alloc,
+                                         const char *dir, struct st_identity *identity,
+                                         struct st_fault *fault);
 
 /* Writes an identity beside a copied log (`dir` has `log`), so that it can be opened read-only. */
 enum st_code st_log_describe(const struct st_env *env, const char *dir,
@@ -203,8 +204,8 @@ void st_log_close(struct st_log *log);
  * records before the damage, and the rest goes to quarantine. This copy can receive them again
  * from a copy that has them.
  */
-enum st_code st_log_repair(const struct st_env *env, const struct st_alloc *alloc, const char *dir,
-                           const char *what, struct st_fault *fault);
+[[nodiscard]] enum st_code st_log_repair(const struct st_env *env, const struct st_alloc *alloc,
+                                         const char *dir, const char *what, struct st_fault *fault);
 
 /* The current writer: what the next append writes as. */
 struct st_writer st_log_writer(const struct st_log *log);
@@ -234,17 +235,19 @@ void st_log_tell_context(struct st_log *log, const struct st_tail *at,
  * time this command has seen (zero: none).
  * Not durable yet. ST_NO_SPACE, ST_IO: nothing was recorded. ST_INVALID, ST_LIMIT: the record.
  */
-enum st_code st_log_append(struct st_log *log, struct st_record *r, struct st_hlc observed);
+[[nodiscard]] enum st_code st_log_append(struct st_log *log, struct st_record *r,
+                                         struct st_hlc observed);
 
 /* Waits until record `counter` of `epoch` is durable, and flushes if no other process does.
  * ST_OUTCOME_UNKNOWN: the flush failed or timed out. */
-enum st_code st_log_wait_durable(struct st_log *log, uint64_t epoch, uint64_t counter);
+[[nodiscard]] enum st_code st_log_wait_durable(struct st_log *log, uint64_t epoch,
+                                               uint64_t counter);
 
 /* Whether the record is durable. Never waits. */
 bool st_log_durable(const struct st_log *log, uint64_t epoch, uint64_t counter);
 
 /* lock, append, unlock; with `flush`, waits until durable. */
-enum st_code st_log_write(struct st_log *log, struct st_record *r, bool flush);
+[[nodiscard]] enum st_code st_log_write(struct st_log *log, struct st_record *r, bool flush);
 
 /* Waits for the receive lock or the index lock. With 0 ms, it tries once. */
 enum st_code st_log_take(struct st_log *log, enum st_lock_kind kind, uint64_t wait_ms);
@@ -255,12 +258,12 @@ enum st_code st_log_renew(struct st_log *log, const char *reason);
 
 /* Each sets its field of the identity. If that is new, an epoch begins, so running processes notice it. */
 enum st_code st_log_allow_snapshots(struct st_log *log);
-enum st_code st_log_raise_format(struct st_log *log);
+[[nodiscard]] enum st_code st_log_raise_format(struct st_log *log);
 /* Begins a new segment now. The append lock is held, and snapshots are allowed. */
-enum st_code st_log_close_segment(struct st_log *log);
+[[nodiscard]] enum st_code st_log_close_segment(struct st_log *log);
 
 /* Lets an empty replica join another workspace. That may have an earlier format, so the replica forgets its own. */
-enum st_code st_log_set_workspace(struct st_log *log, uint64_t workspace);
+[[nodiscard]] enum st_code st_log_set_workspace(struct st_log *log, uint64_t workspace);
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
@@ -320,7 +323,8 @@ enum st_code st_writer_path(struct st_fault *f, char out[ST_PATH_SIZE], const ch
 enum st_code st_segment_path(struct st_fault *f, char out[ST_PATH_SIZE], const char *state_dir,
                              struct st_writer w, uint64_t segment);
 /* Replaces a small file of the state directory, atomically and durably. */
-enum st_code st_log_replace(struct st_log *log, const char *name, const char *text, size_t n);
+[[nodiscard]] enum st_code st_log_replace(struct st_log *log, const char *name, const char *text,
+                                          size_t n);
 /* A number that changes with each record, without opening the log; 0: not known. */
 uint64_t st_log_moves(const struct st_env *env, const char *dir);
 

@@ -38,21 +38,25 @@ struct st_pathname st_segment_file(const char *state_dir, struct st_writer w, ui
 /* If the result of a system call is negative, fails with "cannot <verb> <path>". */
 enum st_code st_io(struct st_log *log, int result, const char *verb, const char *path);
 
-enum st_code st_dir_create(struct st_log *log, const char *dir); /* unless it exists */
-enum st_code st_dir_flush(struct st_log *log, const char *dir);
+[[nodiscard]] enum st_code st_dir_create(struct st_log *log,
+                                         const char *dir); /* unless it exists */
+[[nodiscard]] enum st_code st_dir_flush(struct st_log *log, const char *dir);
 /* If the directory exists, acts on each of its files, and then flushes it. */
 typedef enum st_code st_file_action(struct st_log *log, const char *path, const void *arg);
 enum st_code st_dir_change(struct st_log *log, const char *dir, st_file_action *act,
                            const void *arg);
-enum st_code st_writer_create(struct st_log *log, struct st_writer w); /* its directory, durably */
-enum st_code st_writer_flush(struct st_log *log, struct st_writer w);  /* all its segments */
+[[nodiscard]] enum st_code st_writer_create(struct st_log *log,
+                                            struct st_writer w); /* its directory, durably */
+[[nodiscard]] enum st_code st_writer_flush(struct st_log *log,
+                                           struct st_writer w); /* all its segments */
 
 /* A handle has one segment open for writing, as log->fd. The functions below work on it. `flags` are
  * added to ST_OPEN_WRITE. */
 enum st_code st_segment_open(struct st_log *log, struct st_writer w, uint64_t segment, int flags);
 enum st_code st_segment_io(struct st_log *log, int result, const char *verb); /* like st_io() */
-enum st_code st_segment_write(struct st_log *log, struct st_str bytes, uint64_t offset);
-enum st_code st_segment_flush(struct st_log *log);
+[[nodiscard]] enum st_code st_segment_write(struct st_log *log, struct st_str bytes,
+                                            uint64_t offset);
+[[nodiscard]] enum st_code st_segment_flush(struct st_log *log);
 void st_segment_close(struct st_log *log);
 
 /* --- log_identity.c ---------------------------------------------------------------------------- */
@@ -66,12 +70,13 @@ enum st_code st_identity_load(struct st_log *log);
 enum st_code st_identity_load_checked(struct st_log *log);
 /* If the identity is damaged, and reads without the replacements, stores it so. */
 struct st_replacements;
-enum st_code st_identity_undo(struct st_log *log, const struct st_replacements *replacements);
-enum st_code st_identity_store(struct st_log *log, const struct st_identity *id);
+[[nodiscard]] enum st_code st_identity_undo(struct st_log *log,
+                                            const struct st_replacements *replacements);
+[[nodiscard]] enum st_code st_identity_store(struct st_log *log, const struct st_identity *id);
 /* Fills in the fingerprint, which distinguishes a state directory from its copies. */
 enum st_code st_fingerprint(struct st_log *log, struct st_identity *id);
 /* Writes the file `volume`, where the file system has no id that survives another order of disks. */
-enum st_code st_volume_store(struct st_log *log);
+[[nodiscard]] enum st_code st_volume_store(struct st_log *log);
 bool st_fingerprint_same(const struct st_identity *a, const struct st_identity *b);
 
 /* --- log_swapped.c ---------------------------------------------------------------------------- */
@@ -155,7 +160,7 @@ enum st_code st_epoch_advance(struct st_log *log, uint64_t *epoch);
 enum st_code st_epoch_due(struct st_log *log, const char **reason);
 /* The append lock is held: reloads the identity, begins a new epoch when one is due. */
 enum st_code st_epoch_check(struct st_log *log);
-enum st_code st_epoch_begin(struct st_log *log, const char *reason);
+[[nodiscard]] enum st_code st_epoch_begin(struct st_log *log, const char *reason);
 /* ST_READ_ONLY: no further epoch can begin. */
 enum st_code st_epochs_used_up(struct st_log *log);
 /* Gives the epoch its own suffix, so that its numbers differ from all earlier ones. */
@@ -206,7 +211,7 @@ static inline struct st_tail st_tail_before(uint64_t segment)
  * record, and the caller must not cut it. */
 enum st_code st_tail_scan(struct st_log *log, struct st_tail *tail, uint64_t last, bool *broken);
 /* Cuts the open segment at *tail. First copies the rest, except for room, durably to quarantine. */
-enum st_code st_tail_cut(struct st_log *log, const struct st_tail *tail);
+[[nodiscard]] enum st_code st_tail_cut(struct st_log *log, const struct st_tail *tail);
 /* Keeps the whole records that a dead process left behind *tail, and cuts what is broken. */
 enum st_code st_tail_recover(struct st_log *log, struct st_tail *tail);
 /* The last whole record of the current epoch, without the page. */
@@ -226,8 +231,8 @@ enum st_code st_numbers_take(struct st_log *log, struct st_record *r, uint64_t h
 enum st_code st_line_encode(struct st_log *log, struct st_writer w, const struct st_tail *tail,
                             struct st_record *r);
 /* Writes a record with this context to the open segment, and moves *tail. */
-enum st_code st_context_write(struct st_log *log, const struct st_vector *context,
-                              struct st_tail *tail);
+[[nodiscard]] enum st_code st_context_write(struct st_log *log, const struct st_vector *context,
+                                            struct st_tail *tail);
 /* Joins the context of writer w's log up to `tail` into *context. Reads the "seen" operations of
  * the tail's segment after `from`, or all of them if `from` is NULL. */
 enum st_code st_context_read(struct st_log *log, struct st_writer w, const struct st_tail *from,
@@ -244,11 +249,12 @@ enum st_code st_segment_may_stay(struct st_log *log, const struct st_vector *cov
 /* --- log_flush.c ------------------------------------------------------------------------------ */
 
 /* The append lock is held: makes everything up to the tail durable. */
-enum st_code st_flush_all(struct st_log *log);
+[[nodiscard]] enum st_code st_flush_all(struct st_log *log);
 
 /* Writes the records of the open segment above `durable` again, in place. After a failed flush the kernel
  * may show pages that it will never write. */
-enum st_code st_write_again(struct st_log *log, const struct st_tail *tail, uint64_t durable);
+[[nodiscard]] enum st_code st_write_again(struct st_log *log, const struct st_tail *tail,
+                                          uint64_t durable);
 
 /* Returns ST_OUTCOME_UNKNOWN for a failed flush, with advice. */
 enum st_code st_flush_unknown(struct st_log *log);

@@ -33,8 +33,8 @@ struct st_received {
 };
 
 /* ST_CONFLICT: another workspace, and `adopt` is false. */
-enum st_code st_receive(struct st_log *log, const char *other_state_dir, bool adopt,
-                        struct st_received *out);
+[[nodiscard]] enum st_code st_receive(struct st_log *log, const char *other_state_dir, bool adopt,
+                                      struct st_received *out);
 
 /*
  * Receives published records from a directory that has only `log`, laid out like a state
@@ -43,11 +43,12 @@ enum st_code st_receive(struct st_log *log, const char *other_state_dir, bool ad
  * differs. Published records are valid for all copies, so a local log that has forked from them
  * is repaired.
  */
-enum st_code st_receive_published(struct st_log *log, const char *dir, uint64_t workspace,
-                                  struct st_received *out);
+[[nodiscard]] enum st_code st_receive_published(struct st_log *log, const char *dir,
+                                                uint64_t workspace, struct st_received *out);
 
 /* Receives a parcel (parcel.h), and names all that is new in it. The logs may have changed since
  * it was packed. ST_DAMAGED, ST_CONFLICT (a fork): nothing was named. */
-enum st_code st_receive_parcel(struct st_log *log, struct st_str parcel, struct st_received *out);
+[[nodiscard]] enum st_code st_receive_parcel(struct st_log *log, struct st_str parcel,
+                                             struct st_received *out);
 
 #endif

@@ -20,14 +20,14 @@ struct st_log_rewrite {
 };
 
 enum st_code st_log_rewrite_begin(struct st_log_rewrite *r, struct st_log *log);
-enum st_code st_log_rewrite_add(struct st_log_rewrite *r, struct st_record *record);
+[[nodiscard]] enum st_code st_log_rewrite_add(struct st_log_rewrite *r, struct st_record *record);
 /* Makes the records so far durable, so that the commit has little to do. */
-enum st_code st_log_rewrite_flush(struct st_log_rewrite *r);
+[[nodiscard]] enum st_code st_log_rewrite_flush(struct st_log_rewrite *r);
 /* The append lock is held, and there is a record. ST_UNAVAILABLE: another epoch began meanwhile. */
-enum st_code st_log_rewrite_commit(struct st_log_rewrite *r);
+[[nodiscard]] enum st_code st_log_rewrite_commit(struct st_log_rewrite *r);
 void st_log_rewrite_release(struct st_log_rewrite *r);
 
 /* Removes the epochs that do not count: those before a rewrite, or that of an unfinished one. */
-enum st_code st_log_remove_unnamed(struct st_log *log);
+[[nodiscard]] enum st_code st_log_remove_unnamed(struct st_log *log);
 
 #endif

@@ -49,7 +49,7 @@ void st_slot_stop_sending(struct st_etcd *e, const struct st_etcd_request *r);
 struct st_etcd_slot st_slot_free(struct st_etcd *e, const struct st_etcd_request *r);
 
 /* After ST_OK, the slots say which entries are ordered. */
-enum st_code st_batch_send(struct st_etcd *e, const struct st_etcd_request *r,
-                           struct st_etcd_batch *b);
+[[nodiscard]] enum st_code st_batch_send(struct st_etcd *e, const struct st_etcd_request *r,
+                                         struct st_etcd_batch *b);
 
 #endif

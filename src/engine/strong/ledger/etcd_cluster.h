@@ -10,11 +10,11 @@
 
 /* --- etcd_move.c ------------------------------------------------------------------------------ */
 
-enum st_code st_ledger_move_in(struct st_ledger *s, uint64_t cluster, uint64_t replica,
-                               const char *person);
+[[nodiscard]] enum st_code st_ledger_move_in(struct st_ledger *s, uint64_t cluster,
+                                             uint64_t replica, const char *person);
 enum st_code st_ledger_attach(struct st_ledger *s, uint64_t cluster, uint64_t replica);
 enum st_code st_ledger_detach(struct st_ledger *s);
-enum st_code st_ledger_move_out(struct st_ledger *s, const char *person);
+[[nodiscard]] enum st_code st_ledger_move_out(struct st_ledger *s, const char *person);
 enum st_code st_ledger_recover(struct st_ledger *s, const char *person, const char *reason);
 /* Stops the ledger on all machines, until a person recovers it. Always fails, and says why. */
 enum st_code st_ledger_stop(struct st_ledger *s);
@@ -23,9 +23,9 @@ enum st_code st_ledger_stop(struct st_ledger *s);
 
 enum st_code st_ledger_cluster_state(struct st_ledger *s, struct st_cluster_ledger *out);
 enum st_code st_ledger_watch(struct st_ledger *s, uint64_t wait_ms);
-enum st_code st_ledger_announce(struct st_ledger *s, const char *note);
-enum st_code st_ledger_upkeep(struct st_ledger *s);
-enum st_code st_ledger_make_room(struct st_ledger *s);
+[[nodiscard]] enum st_code st_ledger_announce(struct st_ledger *s, const char *note);
+[[nodiscard]] enum st_code st_ledger_upkeep(struct st_ledger *s);
+[[nodiscard]] enum st_code st_ledger_make_room(struct st_ledger *s);
 /* Replaces all that etcd has with this machine's copy, which was rewritten, and drops etcd's history.
  * Outside a cluster, it does nothing. */
 enum st_code st_ledger_republish(struct st_ledger *s);

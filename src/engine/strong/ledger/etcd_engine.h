@@ -223,10 +223,11 @@ enum st_etcd_read {
     ST_ETCD_READ_SURE,   /* behind a barrier */
 };
 /* Receives what this machine lacks. Fails unless the ledger is open. */
-enum st_code st_etcd_receive(struct st_etcd *e, enum st_etcd_read how);
+[[nodiscard]] enum st_code st_etcd_receive(struct st_etcd *e, enum st_etcd_read how);
 /* Receives pairs, which must be all keys after `from` up to some point. */
-enum st_code st_etcd_receive_pairs(struct st_etcd *e, const struct st_etcd_cursor *from,
-                                   const struct st_etcd_pair *pairs, size_t count);
+[[nodiscard]] enum st_code st_etcd_receive_pairs(struct st_etcd *e,
+                                                 const struct st_etcd_cursor *from,
+                                                 const struct st_etcd_pair *pairs, size_t count);
 /* ST_OK if entries may follow this guard. */
 enum st_code st_etcd_guard_check(struct st_etcd *e, struct st_etcd_guard guard);
 
@@ -241,7 +242,7 @@ enum st_code st_etcd_arrival_lines(struct st_etcd *e, struct st_etcd_arrival *in
                                    struct st_str lines, uint64_t last_position);
 enum st_code st_etcd_arrival_pairs(struct st_etcd *e, struct st_etcd_arrival *in,
                                    const struct st_etcd_pair *pairs, size_t count);
-enum st_code st_etcd_arrival_end(struct st_etcd *e, enum st_code code);
+[[nodiscard]] enum st_code st_etcd_arrival_end(struct st_etcd *e, enum st_code code);
 /* If the anchor is missing, its segment was archived, or etcd went back in time. */
 bool st_etcd_has_anchor(const struct st_etcd_reply *reply, const struct st_etcd_cursor *c);
 /* Asks for the keys from the cursor's anchor on, in ST_ETCD_READ_SEGMENTS segments. */
@@ -258,7 +259,8 @@ enum st_code st_etcd_search(struct st_etcd *e);
 
 /* --- etcd_append.c ---------------------------------------------------------------------------- */
 
-enum st_code st_etcd_append(struct st_etcd *e, const struct st_entry *entry, struct st_mark *mark);
+[[nodiscard]] enum st_code st_etcd_append(struct st_etcd *e, const struct st_entry *entry,
+                                          struct st_mark *mark);
 /* Gives the ledger the level that this replica needs, unless it has that. */
 enum st_code st_etcd_raise_level(struct st_etcd *e);
 /* Begins a segment with this state and at least this level, and receives all before it. */
@@ -268,10 +270,12 @@ enum st_code st_etcd_turn(struct st_etcd *e, struct st_etcd_guard next);
 
 /* Replaces the segments before `to` with archives, which it writes from this machine's copy. With
  * `anew`, or for a new generation, it also replaces the earlier archives. */
-enum st_code st_etcd_archive(struct st_etcd *e, struct st_etcd_boundary to, bool anew);
+[[nodiscard]] enum st_code st_etcd_archive(struct st_etcd *e, struct st_etcd_boundary to,
+                                           bool anew);
 /* Receives the archives that the copy lacks. */
-enum st_code st_etcd_archives_receive(struct st_etcd *e, const struct st_etcd_floor *floor,
-                                      uint64_t revision, struct st_etcd_arrival *in);
+[[nodiscard]] enum st_code st_etcd_archives_receive(struct st_etcd *e,
+                                                    const struct st_etcd_floor *floor,
+                                                    uint64_t revision, struct st_etcd_arrival *in);
 
 /* --- etcd_tickets.c --------------------------------------------------------------------------- */
 

@@ -150,7 +150,7 @@ struct st_etcd_slot st_slot_free(struct st_etcd *e, const struct st_etcd_request
     if (st_etcd_slot(e, r->ticket) == NULL)
         return lost;
     if (r->offered) /* a result may be a secret */
-        st_write_all(e->file->log.env, e->queue_fd, zeros, e->line.n, text_offset(r->ticket));
+        (void)st_write_all(e->file->log.env, e->queue_fd, zeros, e->line.n, text_offset(r->ticket));
     st_slot_stop_sending(e, r);
     if (st_etcd_queue_writable(e))
         clear_if_equal(&slot->ticket, r->ticket);

@@ -65,11 +65,12 @@ struct st_str st_file_results_key(struct st_mark mark, char key[ST_RESULTS_KEY_S
 /* Opens what is in the handle's directory now. */
 enum st_code st_file_reopen(struct st_file *f);
 /* Makes all records durable and visible, even one whose process died right after its write. */
-enum st_code st_file_flush(struct st_file *f);
+[[nodiscard]] enum st_code st_file_flush(struct st_file *f);
 /* ST_CONFLICT if the last record is another one. Only the append lock keeps the answer true. */
 enum st_code st_file_check_tail(struct st_file *f, struct st_mark required);
 /* Needs the append lock. */
-enum st_code st_file_write_entry(struct st_file *f, const struct st_entry *e, struct st_mark *mark);
+[[nodiscard]] enum st_code st_file_write_entry(struct st_file *f, const struct st_entry *e,
+                                               struct st_mark *mark);
 /* Within a read. */
 enum st_code st_file_results(struct st_order *o, struct st_mark mark,
                              struct st_ledger_result *results, size_t count);

@@ -8,7 +8,7 @@
  * the second time, no process can append. */
 typedef enum st_code st_entry_source(void *arg, st_entry_visit *add, void *add_arg);
 /* The engine's lock is held. Without a source, only removes what an earlier call has left. */
-enum st_code st_file_replace(struct st_order *o, st_entry_source *source, void *arg);
+[[nodiscard]] enum st_code st_file_replace(struct st_order *o, st_entry_source *source, void *arg);
 
 /* The record of an entry. It borrows the entry's texts, and `ops`. */
 struct st_record st_file_record(const struct st_entry *e, struct st_op ops[ST_ENTRY_COMMANDS_MAX]);

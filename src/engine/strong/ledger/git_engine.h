@@ -134,7 +134,7 @@ bool st_git_may_skip_fetch(struct st_git_engine *g);
 /* --- git_cursor.c ------------------------------------------------------------------------------ */
 
 void st_git_cursor_load(struct st_git_engine *g);
-enum st_code st_git_cursor_store(struct st_git_engine *g);
+[[nodiscard]] enum st_code st_git_cursor_store(struct st_git_engine *g);
 
 /* --- git_ref.c: all calls of Git --------------------------------------------------------------- */
 
@@ -183,7 +183,8 @@ enum st_code st_ledger_ref_swap(struct st_git_engine *g, struct st_git_push *pus
 /* The signal that the last fetch has brought. False: none. */
 bool st_ledger_ref_signal(struct st_git_engine *g, char commit[ST_OBJECT_ID_SIZE]);
 /* Replaces any earlier signal. A failure does not count against the remote. */
-enum st_code st_ledger_ref_send_signal(struct st_git_engine *g, const struct st_git_batch *batch);
+[[nodiscard]] enum st_code st_ledger_ref_send_signal(struct st_git_engine *g,
+                                                     const struct st_git_batch *batch);
 
 /* --- git_home.c -------------------------------------------------------------------------------- */
 
@@ -192,8 +193,8 @@ enum st_code st_git_consent_check(struct st_git_engine *g);
 /* Fails unless the remote is the home that the copy names. Under a new address, it pushes a marker. */
 enum st_code st_git_home_check(struct st_git_engine *g);
 /* Pushes the commit to a ref that nobody reads. With the commit "", it deletes that marker. */
-enum st_code st_git_marker_push(struct st_git_engine *g, const char *remote, const char *commit,
-                                const char *marker);
+[[nodiscard]] enum st_code st_git_marker_push(struct st_git_engine *g, const char *remote,
+                                              const char *commit, const char *marker);
 /* The error for st_git_is_moving(). */
 enum st_code st_git_moving(struct st_git_engine *g);
 
@@ -201,10 +202,11 @@ enum st_code st_git_moving(struct st_git_engine *g);
 
 enum st_code st_git_copy_read(struct st_git_engine *g);
 /* Fetches, and brings the copy, the records and the cursor up to the tip. Neither a fork nor the need for a sync is an error here. */
-enum st_code st_git_receive(struct st_git_engine *g);
+[[nodiscard]] enum st_code st_git_receive(struct st_git_engine *g);
 /* The same for the batch that this turn has just pushed. */
-enum st_code st_git_receive_own(struct st_git_engine *g, const struct st_git_push *push,
-                                const struct st_git_batch *batch, uint64_t asked_ns);
+[[nodiscard]] enum st_code st_git_receive_own(struct st_git_engine *g,
+                                              const struct st_git_push *push,
+                                              const struct st_git_batch *batch, uint64_t asked_ns);
 /* Before the cursor's tip is given up: puts its ledger in quarantine, and the records that are not here. */
 enum st_code st_git_quarantine_ref(struct st_git_engine *g);
 
@@ -214,13 +216,14 @@ struct st_git_batch st_git_empty_batch(struct st_git_engine *g, struct st_chain 
 /* Fails unless the remote has consent, and is the ledger's home. */
 enum st_code st_git_push_check(struct st_git_engine *g);
 /* Pushes the waiting entries. If there are none, it pushes only with `always`. */
-enum st_code st_git_send_waiting(struct st_git_engine *g, bool always);
-enum st_code st_git_send_stop(struct st_git_engine *g);
-enum st_code st_git_send_seal(struct st_git_engine *g, const struct st_command *seal);
+[[nodiscard]] enum st_code st_git_send_waiting(struct st_git_engine *g, bool always);
+[[nodiscard]] enum st_code st_git_send_stop(struct st_git_engine *g);
+[[nodiscard]] enum st_code st_git_send_seal(struct st_git_engine *g, const struct st_command *seal);
 /* Replaces the ref by the copy. `generation` is NULL, or the command of one more entry. */
-enum st_code st_git_send_snapshot(struct st_git_engine *g, const struct st_command *generation);
+[[nodiscard]] enum st_code st_git_send_snapshot(struct st_git_engine *g,
+                                                const struct st_command *generation);
 /* Whether that remote would accept a snapshot. Leaves no ref there. */
-enum st_code st_git_send_trial(struct st_git_engine *g, const char *remote);
+[[nodiscard]] enum st_code st_git_send_trial(struct st_git_engine *g, const char *remote);
 
 /* --- git_records.c ----------------------------------------------------------------------------- */
 

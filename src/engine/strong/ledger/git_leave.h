@@ -25,7 +25,7 @@ struct st_git_departure {
     char way[ST_PATH_SIZE];
 };
 /* A turn. Seals the ledger at its home, unless the destination is that home. */
-enum st_code st_git_leave_turn(struct st_git_engine *g, void *departure);
+[[nodiscard]] enum st_code st_git_leave_turn(struct st_git_engine *g, void *departure);
 
 /* Whether it only comes with the consent to a new URL. */
 static inline bool st_git_move_is_implied(const struct st_git_ledger_move *move)

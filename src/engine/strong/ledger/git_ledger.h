@@ -106,7 +106,8 @@ struct st_git_ledger_move {
     char left_open[ST_NAME_SIZE_MAX + 1]; /* out: a home that a recovery could not seal; "": none */
 };
 /* From this replica, or from another repository, where it seals the ledger. */
-enum st_code st_git_ledger_move_to(struct st_ledger *s, struct st_git_ledger_move *move);
+[[nodiscard]] enum st_code st_git_ledger_move_to(struct st_ledger *s,
+                                                 struct st_git_ledger_move *move);
 /* Attaches this replica if the remote has the current ledger of its workspace, and receives the entries. */
 enum st_code st_git_ledger_join(struct st_ledger *s, const char *remote,
                                 const struct st_git_fetched *fetched);
@@ -116,7 +117,7 @@ enum st_code st_git_ledger_join(struct st_ledger *s, const char *remote,
 /* Whether the remote is known to be that home. Does not use the network. */
 bool st_git_ledger_is_at(struct st_ledger *s, const char *home);
 /* The ledger's repository has another name in this clone now. */
-enum st_code st_git_ledger_rename(struct st_ledger *s, const char *remote);
+[[nodiscard]] enum st_code st_git_ledger_rename(struct st_ledger *s, const char *remote);
 
 /* Fetches, unless the machine has done so within `age_ms`. A handle's first call always does. */
 enum st_code st_git_ledger_refresh(struct st_ledger *s, uint64_t age_ms);
@@ -130,10 +131,10 @@ void st_git_ledger_gather(struct st_ledger *s, bool is_on);
 /* The size of the collected entries. Bytes; 0 while it is off. */
 size_t st_git_ledger_gathered_size(const struct st_ledger *s);
 /* Orders all of them with one push, or none. Then it visits their commands, as st_ledger_events() does. */
-enum st_code st_git_ledger_send_gathered(struct st_ledger *s,
-                                         enum st_code (*visit)(void *arg,
-                                                               const struct st_ledger_event *e),
-                                         void *arg);
+[[nodiscard]] enum st_code
+st_git_ledger_send_gathered(struct st_ledger *s,
+                            enum st_code (*visit)(void *arg, const struct st_ledger_event *e),
+                            void *arg);
 
 /* A listing that began at `asked_ns` has shown this tip. True: the copy ends there or was brought up to
  * date since, and no entry waits. So that counts as a fetch. Neither waits nor uses the network. */
@@ -148,8 +149,8 @@ bool st_git_ledger_is_pausing(struct st_ledger *s);
 
 /* For an ephemeral clone: has the remote order a record whose author had `view`, and receives it. Fills in *r
  * as st_log_append() does. With `drafts`, see st_lane_pack(). No lock of a log may be held. */
-enum st_code st_git_ledger_write(struct st_ledger *s, const struct st_vector *view,
-                                 struct st_str drafts, struct st_record *r);
+[[nodiscard]] enum st_code st_git_ledger_write(struct st_ledger *s, const struct st_vector *view,
+                                               struct st_str drafts, struct st_record *r);
 /* How many records the handle has written so since the last call. */
 uint64_t st_git_ledger_take_written_count(struct st_ledger *s);
 /* The last of all those; counter 0: none. */

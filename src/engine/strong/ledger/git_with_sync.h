@@ -13,8 +13,9 @@
 void st_git_ledger_known_tip(struct st_ledger *s, char out[ST_OBJECT_ID_SIZE]);
 /* Receives the entries and records up to the fetched tip. It reads objects through the process of `git`.
  * ST_CONFLICT: that needs a request of its own. */
-enum st_code st_git_ledger_receive(struct st_ledger *s, const struct st_git_fetched *fetched,
-                                   struct st_git *git);
+[[nodiscard]] enum st_code st_git_ledger_receive(struct st_ledger *s,
+                                                 const struct st_git_fetched *fetched,
+                                                 struct st_git *git);
 
 /* What a sync has read of the remote. The next write of an ephemeral clone uses that instead of reading it
  * again. All are borrowed. */

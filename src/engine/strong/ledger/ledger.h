@@ -83,21 +83,23 @@ uint64_t st_ledger_workspace(const struct st_ledger *s);
  * it is durable and applied. Expiries that are due go before them, in the same entry.
  * ST_UNAVAILABLE: nothing was ordered, or the ledger is sealed. ST_OUTCOME_UNKNOWN:
  * the entry may have been ordered. */
-enum st_code st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
-                              struct st_command *commands, size_t count,
-                              struct st_ledger_result *results);
+[[nodiscard]] enum st_code st_ledger_submit(struct st_ledger *s, struct st_str agent,
+                                            uint64_t incarnation, struct st_command *commands,
+                                            size_t count, struct st_ledger_result *results);
 
 typedef enum st_code st_ledger_condition(void *arg, struct st_rules *rules, bool *holds);
 /* Submits one command in the name of its agent, if the condition holds right before it. Otherwise
  * nothing is recorded, and the verdict is REFUSED. This adds a guard without a new rule, so that
  * earlier versions reach the same state. */
-enum st_code st_ledger_submit_if(struct st_ledger *s, st_ledger_condition *condition, void *arg,
-                                 struct st_command *c, struct st_ledger_result *result);
+[[nodiscard]] enum st_code st_ledger_submit_if(struct st_ledger *s, st_ledger_condition *condition,
+                                               void *arg, struct st_command *c,
+                                               struct st_ledger_result *result);
 /* The same for an entry of several commands, which the condition may fill in. The first one names the
  * agent, and gets that verdict. */
-enum st_code st_ledger_submit_all_if(struct st_ledger *s, st_ledger_condition *condition, void *arg,
-                                     struct st_command *c, size_t count,
-                                     struct st_ledger_result *result);
+[[nodiscard]] enum st_code st_ledger_submit_all_if(struct st_ledger *s,
+                                                   st_ledger_condition *condition, void *arg,
+                                                   struct st_command *c, size_t count,
+                                                   struct st_ledger_result *result);
 
 /* Begins a read of the state after everything ordered before the call, all of it durable. In a
  * cluster, the state is only as recent as st_ledger_reach() makes it. */
@@ -258,8 +260,9 @@ enum st_run_state st_ledger_run_state(struct st_ledger *s, uint64_t machine, uin
                                       uint64_t token);
 /* Submits a command in the name of its agent, unless the machine is back. Then the verdict is
  * REFUSED. */
-enum st_code st_ledger_submit_if_gone(struct st_ledger *s, uint64_t machine, struct st_command *c,
-                                      struct st_ledger_result *result);
+[[nodiscard]] enum st_code st_ledger_submit_if_gone(struct st_ledger *s, uint64_t machine,
+                                                    struct st_command *c,
+                                                    struct st_ledger_result *result);
 
 /* --- executors (executor_locks.c) ------------------------------------------------------------------ */
 
@@ -274,7 +277,7 @@ void st_ledger_run_end(struct st_ledger *s, uint64_t run, int fd);
 void st_ledger_run_clear(struct st_ledger *s, uint64_t run);
 
 /* Notes durably that the run never starts its command. A signal handler may call it. */
-bool st_ledger_unstarted_note(struct st_ledger *s, uint64_t run);
+[[nodiscard]] bool st_ledger_unstarted_note(struct st_ledger *s, uint64_t run);
 bool st_ledger_is_unstarted(struct st_ledger *s, uint64_t run);
 bool st_ledger_unstarted_forget(struct st_ledger *s, uint64_t run);
 /* One run with such a note whose process has ended. 0: there is none. */

@@ -22,8 +22,8 @@ struct st_ledger_redacted {
     size_t keys; /* a value stays in a key or name: with another key, an effect would run again */
 };
 /* With `write`, also removes what an interrupted rewrite has left. */
-enum st_code st_ledger_redact(struct st_ledger *s, struct st_redactions *set, bool write,
-                              struct st_ledger_redacted *out);
+[[nodiscard]] enum st_code st_ledger_redact(struct st_ledger *s, struct st_redactions *set,
+                                            bool write, struct st_ledger_redacted *out);
 
 /* The position of the base; 0: the ledger has all its entries. */
 enum st_code st_ledger_base(struct st_ledger *s, uint64_t *position);
@@ -33,7 +33,7 @@ enum st_code st_ledger_head_at(struct st_ledger *s, uint64_t position, char out[
 /* --- for the other files of the ledger -------------------------------------------------------- */
 
 /* Replaces this ledger by `other`, whose base it has not reached. The engine's lock is held. */
-enum st_code st_ledger_replace(struct st_ledger *s, struct st_ledger *other);
+[[nodiscard]] enum st_code st_ledger_replace(struct st_ledger *s, struct st_ledger *other);
 /* The head of st_chain_milestone(). */
 enum st_code st_ledger_milestone(struct st_ledger *s, uint64_t position, char out[ST_HEAD_SIZE]);
 /* Visits the entries with the rows of the base. Between begin and end. */

@@ -20,7 +20,8 @@ struct st_shared_settings {
 enum st_code st_shared_settings_read(const struct st_env *env, const char *state_dir,
                                      struct st_shared_settings *out, struct st_fault *fault);
 /* Needs the append lock. Cluster 0 removes the file. */
-enum st_code st_shared_settings_write(struct st_file *f, struct st_shared_settings settings);
+[[nodiscard]] enum st_code st_shared_settings_write(struct st_file *f,
+                                                    struct st_shared_settings settings);
 /* Its high half is that of the replica id, so that messages can name the machine. */
 uint64_t st_shared_machine_number(const struct st_file *f,
                                   const struct st_shared_settings *settings);

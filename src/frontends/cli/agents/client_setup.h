@@ -40,9 +40,11 @@ struct client_report {
 
 /* Writes the plugin, asks before it calls a client's own program, says what is left to do. With
  * --dry-run only says so. */
-int client_setup_add(struct cli *c, const strata_init_result *made, struct client_report *report);
+[[nodiscard]] int client_setup_add(struct cli *c, const strata_init_result *made,
+                                   struct client_report *report);
 /* Undoes client_setup_add(). */
-int client_setup_remove(struct cli *c, const char *state_dir, struct client_report *report);
+[[nodiscard]] int client_setup_remove(struct cli *c, const char *state_dir,
+                                      struct client_report *report);
 /* Asks each client that is set up for this work tree. `lack`: what a person has to do, or NULL. */
 void client_setup_check(struct cli *c, const char *state_dir,
                         void (*visit)(void *arg, const char *part, const char *lack), void *arg);
@@ -58,8 +60,8 @@ const char *client_check(struct cli *c, const struct client_place *at,
                          const struct client_part *part);
 
 /* client_files.c. False: a warning says why. */
-bool client_files_change(struct cli *c, const struct client_place *at,
-                         const struct client_part *part, bool add);
+[[nodiscard]] bool client_files_change(struct cli *c, const struct client_place *at,
+                                       const struct client_part *part, bool add);
 /* Adds the entries, which are JSON, to the settings in a file, or removes them. */
 bool client_entries_merge(struct cli *c, const char *path, const char *entries, bool add);
 /* Unfit settings are no JSON, or have another shape. */
@@ -80,8 +82,8 @@ bool client_hooks_are_bare(const char *path);
 /* Whether the work tree is the home, or lies in it. */
 bool client_home_has(struct cli *c, const struct client_home *home, const char *tree);
 /* Adds or removes the entries in the settings, and the view of facts. False: a warning says why. */
-bool client_home_change(struct cli *c, const struct client_place *at,
-                        const struct client_home *home, bool add);
+[[nodiscard]] bool client_home_change(struct cli *c, const struct client_place *at,
+                                      const struct client_home *home, bool add);
 /* Tells the other machines whether this one's Gateway takes turns. */
 void client_home_announce_turns(const struct client_place *at, bool takes_turns);
 /* The agents' folders in the worktree, relative to it: "workspace/", or "" for itself. From cli_array(). */
@@ -99,16 +101,17 @@ void client_offer_files(struct cli *c, const struct client_place *at,
                         bool (*ask)(struct cli *c, const char *question));
 
 /* agents_md.c */
-int agents_md_add(struct cli *c, const char *path, bool *added);
-bool agents_md_remove(struct cli *c, const char *path); /* true: the block is gone */
+[[nodiscard]] int agents_md_add(struct cli *c, const char *path, bool *added);
+[[nodiscard]] bool agents_md_remove(struct cli *c, const char *path); /* true: the block is gone */
 
 /* client_plugin.c */
-int client_plugin_write(struct cli *c, const struct client_place *at);
+[[nodiscard]] int client_plugin_write(struct cli *c, const struct client_place *at);
 void client_plugin_remove(struct cli *c, const char *state_dir, json_t *list);
 
 /* client_shared.c: which workspaces of this user need a client's shared entry. */
 /* False with errno. */
-bool client_shared_add(struct cli *c, const char *client, const strata_init_result *made);
+[[nodiscard]] bool client_shared_add(struct cli *c, const char *client,
+                                     const strata_init_result *made);
 /* Takes this workspace off the list. Returns the state directory of another one, or NULL. */
 const char *client_shared_remove(struct cli *c, const char *client, const char *state_dir);
 

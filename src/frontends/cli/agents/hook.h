@@ -90,7 +90,7 @@ void hook_once_close_all(struct hook *h);
 /* --- hook_session.c --------------------------------------------------------------------------- */
 
 /* In a job, sends the edits of shared files. False: one is left, and the answer says so. */
-bool hook_send_job_edits(struct hook *h);
+[[nodiscard]] bool hook_send_job_edits(struct hook *h);
 void hook_session_start(struct hook *h);
 void hook_stop(struct hook *h);
 /* Agents may keep each other busy with messages. So none is woken while the workspace is paused. */

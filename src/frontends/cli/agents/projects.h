@@ -38,7 +38,7 @@ const char *projects_indirect_reason(struct cli *c, const char *root, const stru
 void projects_check_rules(struct cli *c, void (*say)(void *arg, const char *text), void *arg);
 
 /* Notes the name of the project in `dir`, so that its exceptions follow it to another. Returns an exit code. */
-int projects_note(struct cli *c, const char *root, const char *dir);
+[[nodiscard]] int projects_note(struct cli *c, const char *root, const char *dir);
 
 /* Shares the memory of each project that has a name. c->s is the workspace of `root`. Returns an exit code. */
 int projects_link_all(struct cli *c, const char *root);

@@ -7,6 +7,6 @@
 /* Warns of what a copy of that machine's files can still do. Returns whether there is anything. */
 bool cli_warn_of_remaining_access(struct cli *c, const struct machine *m, const char *name);
 /* Ends `leave` of another machine, once all reachable machines refuse its key. */
-int cli_finish_removal(struct cli *c, const struct machine *m, const char *name);
+[[nodiscard]] int cli_finish_removal(struct cli *c, const struct machine *m, const char *name);
 
 #endif

@@ -241,7 +241,7 @@ json_t *cli_array(struct cli *c);
 int cli_exit(const struct cli *c, int code);
 /* Writes out what was printed. 0, or the errno value of the first error ever: then some of it is
  * lost. */
-int cli_flush(struct cli *c);
+[[nodiscard]] int cli_flush(struct cli *c);
 /* The error of the last call on c->s to standard error (JSON with --json); its exit status. */
 int cli_fail(struct cli *c, int code);
 /* As cli_fail(), for a call without a handle. */

@@ -22,8 +22,8 @@ struct sync_unit_report {
 /* Tries a sync in the service's environment, and then replaces an earlier unit, also one from before a move. Without
  * settings.remote, it syncs with all that were agreed to. `synced` lists the remotes that this means, and ends with
  * NULL. Returns an exit code. */
-int sync_unit_add(struct cli *c, struct sync_unit_settings settings, const char *const *synced,
-                  struct sync_unit_report *report);
+[[nodiscard]] int sync_unit_add(struct cli *c, struct sync_unit_settings settings,
+                                const char *const *synced, struct sync_unit_report *report);
 /* Replaces a running unit unless its service has this program and the present state. The unit keeps its settings.
  * A failure is a warning. */
 void sync_unit_renew(struct cli *c, const char *const *synced);
@@ -32,7 +32,7 @@ struct sync_unit_settings sync_unit_read(struct cli *c, const char *path);
 /* The unit that this replica had before its folder was moved. It can never sync again. All NULL: there is none. */
 struct sync_unit_settings sync_unit_before_move(struct cli *c);
 /* Stops the service, and removes the unit if there is one. Returns an exit code. */
-int sync_unit_remove(struct cli *c, bool *removed);
+[[nodiscard]] int sync_unit_remove(struct cli *c, bool *removed);
 /* If this replica has a unit, tells the others, which then expect it to confirm their changes. */
 void sync_unit_announce(struct cli *c);
 bool sync_unit_is_running(struct cli *c);

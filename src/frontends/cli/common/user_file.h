@@ -17,6 +17,6 @@
 char *user_file_read(struct cli *c, const char *path);
 
 /* Flushed, with the mode of the file that it replaces. False with errno: that file is as it was. */
-bool user_file_replace(const char *path, const char *text);
+[[nodiscard]] bool user_file_replace(const char *path, const char *text);
 
 #endif

@@ -27,7 +27,7 @@ void git_hooks_upgrade(struct cli *c);
  * Without one, it starts at most one process in a minute. */
 void git_hooks_follow(struct cli *c);
 /* False with errno. Sets *removed only to true. */
-bool git_hooks_remove(struct cli *c, bool *removed);
+[[nodiscard]] bool git_hooks_remove(struct cli *c, bool *removed);
 /* Reports the missing hooks, and changes nothing. */
 void git_hooks_check(struct cli *c, void (*tell)(void *arg, const char *what), void *arg);
 

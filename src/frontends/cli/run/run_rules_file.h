@@ -9,7 +9,7 @@
 /* Approves the file for this run if --rules-hash names it, or else asks an operator who is there. If it stays
  * unapproved, *point says so, and whether the run can do without it. Otherwise point->text is NULL.
  * Returns an exit code. */
-int run_settle_rules_file(struct cli *c, struct st_run_approval *approval,
-                          struct trial_point *point);
+[[nodiscard]] int run_settle_rules_file(struct cli *c, struct st_run_approval *approval,
+                                        struct trial_point *point);
 
 #endif

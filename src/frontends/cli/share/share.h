@@ -80,14 +80,14 @@ bool share_has_links(struct share *sh);
 /* Whether this run adds that link to a client's folder. */
 bool share_gains_link(struct share *sh, const char *name);
 const char *share_describe_links(struct share *sh);
-int share_add_links(struct share *sh);
+[[nodiscard]] int share_add_links(struct share *sh);
 bool share_has_hook(struct share *sh);
 const char *share_describe_hook(struct share *sh);
-int share_add_hook(struct share *sh);
+[[nodiscard]] int share_add_hook(struct share *sh);
 /* For `doctor`: visits what is wrong with the hook and the links. */
 void share_clients_check(struct cli *c, void (*visit)(void *arg, const char *what), void *arg);
 /* For `uninit`, after share_undo(). Appends what it has removed. */
-int share_clients_undo(struct cli *c, json_t *removed);
+[[nodiscard]] int share_clients_undo(struct cli *c, json_t *removed);
 
 /* --- share_overlap.c -------------------------------------------------------------------------- */
 
@@ -114,13 +114,13 @@ void share_warn_of_recorded(struct share *sh, json_t *tracked);
 /* A step. */
 bool share_has_projects(struct share *sh);
 const char *share_describe_projects(struct share *sh);
-int share_add_projects(struct share *sh);
+[[nodiscard]] int share_add_projects(struct share *sh);
 
 /* --- share_rules.c ---------------------------------------------------------------------------- */
 
 /* Adds what a word of --except or --only means for projects. Clears *is_path_too if it means nothing else. */
-int share_rules_add(struct share *sh, const struct cli_option *option, const char *word,
-                    bool *is_path_too);
+[[nodiscard]] int share_rules_add(struct share *sh, const struct cli_option *option,
+                                  const char *word, bool *is_path_too);
 /* Whether all are stored. */
 bool share_has_rules(const struct share *sh);
 /* As options, each after a space. */
@@ -147,7 +147,7 @@ bool share_exceptions_cover(const struct share *sh, const char *path);
 /* Before the folder is tracked: fails unless an ignore rule or exception replaces each rule of .stignore. Needs `files`. */
 int share_check_syncthing_rules(struct share *sh);
 /* Does nothing while there is neither a workspace nor a repository. */
-int share_exceptions_store(struct share *sh);
+[[nodiscard]] int share_exceptions_store(struct share *sh);
 
 /* --- share_remote.c --------------------------------------------------------------------------- */
 
@@ -233,10 +233,10 @@ int share_begin(struct share *sh);
 /* If the folder is tracked, takes the files that were skipped for a cause that is gone. */
 void share_look_again(struct share *sh, int (*look)(strata *s));
 /* Sends and receives. */
-int share_sync(struct share *sh);
+[[nodiscard]] int share_sync(struct share *sh);
 /* Renews a service that was there before this run, if it is out of date. That is no step of the JSON. */
 void share_renew_service(struct share *sh);
 /* For `uninit`: ends the tracking, the queues and the archiving that `share` has begun in c->s. */
-int share_undo(struct cli *c, bool *removed);
+[[nodiscard]] int share_undo(struct cli *c, bool *removed);
 
 #endif

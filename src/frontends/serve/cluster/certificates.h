@@ -11,6 +11,6 @@ enum st_code certificates_prepare(struct cluster_service *v, struct st_fault *fa
 json_t *certificates_make_key(void);
 json_t *certificates_read_identity(const char *pem); /* NULL: it is no certificate */
 /* A private file of the machine. Writes nothing if nothing is new, so it works on a full disk. */
-bool certificates_store(const struct machine *m, const char *name, struct st_str pem);
+[[nodiscard]] bool certificates_store(const struct machine *m, const char *name, struct st_str pem);
 
 #endif

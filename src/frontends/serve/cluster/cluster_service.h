@@ -146,7 +146,7 @@ struct cluster_text forwarder_trouble(void);
 bool member_has_lost_seat(const json_t *entry, const json_t *report);
 /* Whether the data may take part in the cluster. Creates or removes it, and sets lost_seat. */
 bool member_data_is_fit(struct cluster_service *v, const struct cluster_view *view);
-bool member_data_mark(struct cluster_service *v);
+[[nodiscard]] bool member_data_mark(struct cluster_service *v);
 void member_data_remove(struct cluster_service *v);
 
 void member_step(struct cluster_service *v, const struct cluster_view *view);

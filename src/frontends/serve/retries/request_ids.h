@@ -65,7 +65,7 @@ void request_ids_prune(struct request_ids *ids);
 enum request_id_finding request_id_begin(struct request_ids *ids, struct request_id *request,
                                          unsigned *status, struct st_buf *body);
 /* Before each try: stores `tag` and `since`, and waits for the disk. False: the try must not run. */
-bool request_id_note(struct request_ids *ids, const struct request_id *request);
+[[nodiscard]] bool request_id_note(struct request_ids *ids, const struct request_id *request);
 /* If this fails, a repeat finds the request interrupted. */
 void request_id_answer(struct request_ids *ids, const struct request_id *request, unsigned status,
                        struct st_str body);
