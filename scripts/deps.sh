@@ -27,7 +27,7 @@ guest="python3 mmdebstrap e2fsprogs qemu-system-x86"
 
 case ${1:-build} in
 build) wanted=$build ;;
-clang) wanted=clang-22 ;;
+clang) wanted="clang 18 or later" ;;
 check) wanted="$build $check" ;;
 check-long) wanted="$build $check $check_long" ;;
 proof) wanted="$build libcmocka-dev coq ocaml-nox" ;;
@@ -110,5 +110,27 @@ install_missing() { # install_missing PACKAGES
         apt install -y --no-install-recommends $missing >/dev/null || by_hand "apt-get install failed."
     }
 }
+
+# Each distribution packages other versions of clang. This prints the newest that the build accepts, if there is one.
+packaged_clang() {
+    version=30
+    while [ $version -ge 18 ]; do
+        if LC_ALL=C apt-cache policy "clang-$version" 2>/dev/null | grep -q 'Candidate: [0-9]'; then
+            echo "clang-$version"
+            return
+        fi
+        version=$((version - 1))
+    done
+}
+
+if [ "${1:-}" = clang ]; then
+    wanted=$(packaged_clang)
+    if [ -z "$wanted" ]; then # a new machine has no lists of packages
+        as_root=$([ "$(id -u)" -eq 0 ] || echo sudo)
+        apt update || true
+        wanted=$(packaged_clang)
+    fi
+    [ -n "$wanted" ] || { echo "deps.sh: apt has no clang 18 or later. Install that or GCC 16, and run make again." >&2 && exit 1; }
+fi
 
 install_missing "$wanted"

@@ -29,15 +29,36 @@ if [ ! -f "$dir/build.ninja" ] && [ -n "$(missing)" ]; then
     fi
 fi
 
-cc_is_old_gcc() {
-    printf '#if defined __clang__ || __GNUC__ >= 16\n#error\n#endif\n' | cc -E - >/dev/null 2>&1
+# The limits are those of meson.build. Apple numbers its clang in its own way.
+is_accepted() { # is_accepted COMPILER
+    printf '#if !(defined __apple_build_version__ || __clang_major__ >= 18 || __GNUC__ >= 16)\n#error\n#endif\n' |
+        "$1" -E - >/dev/null 2>&1
 }
 
-# Debian 12 has GCC 12, which lacks C23, but also a current clang.
-if [ ! -f "$dir/build.ninja" ] && [ -z "${CC:-}" ] && cc_is_old_gcc; then
-    scripts/deps.sh clang
-    if command -v clang-22 >/dev/null; then
-        export CC=clang-22
+# Distributions install further compilers beside cc, with the version in the name. This prints the first that will do.
+find_compiler() (
+    IFS=:
+    set -- cc gcc clang
+    for folder in $PATH; do
+        set -- "$@" "$folder"/gcc-[0-9][0-9] "$folder"/clang-[0-9][0-9]
+    done
+    for compiler; do
+        if is_accepted "$compiler"; then
+            echo "$compiler"
+            return
+        fi
+    done
+)
+
+# Debian 12 and Ubuntu 24.04 have a GCC that lacks C23, but also a clang that has it.
+if [ ! -f "$dir/build.ninja" ] && [ -z "${CC:-}" ]; then
+    compiler=$(find_compiler)
+    if [ -z "$compiler" ]; then
+        scripts/deps.sh clang
+        compiler=$(find_compiler)
+    fi
+    if [ -n "$compiler" ] && [ "$compiler" != cc ]; then
+        export CC="$compiler"
     fi
 fi
 

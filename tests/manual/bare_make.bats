@@ -63,6 +63,38 @@ configure() {
     [[ $output == *"this is 0.61.2"*"pipx install meson"* ]]
 }
 
+compiler() { # NAME MACROS
+    program "$1" "PATH='$PATH' exec cc -w -U__clang__ -U__clang_major__ -U__GNUC__ $2 \"\$@\""
+}
+
+system_with_gcc_13() {
+    debian 0
+    ln -s "$(command -v grep)" "$bin"
+    compiler cc -D__GNUC__=13
+    program ninja 'exit 0'
+    program pkg-config 'exit 0'
+    program meson 'if [ "$1" = --version ]; then echo 1.3.2; else echo "compiler: ${CC##*/}"; fi'
+}
+
+@test "beside an old cc, the build uses an installed compiler that it accepts, and installs nothing" {
+    system_with_gcc_13
+    compiler clang-17 -D__clang_major__=17
+    compiler clang-19 -D__clang_major__=19
+
+    configure
+    [ "$output" = "compiler: clang-19" ]
+}
+
+@test "without such a compiler, it installs the clang that apt has" {
+    system_with_gcc_13
+    compiler package -D__clang_major__=18
+    program apt-cache 'if [ "$2" = clang-18 ]; then echo "  Candidate: 1:18.1.3"; fi'
+    program apt-get "$(command -v cp) '$bin/package' '$bin/clang-18'"
+
+    configure
+    [[ $output == *"installing clang-18"*"compiler: clang-18" ]]
+}
+
 @test "the long tests need Node.js 26, and never get Debian's" {
     local deps=$BATS_TEST_DIRNAME/../../scripts/deps.sh
     debian 0
