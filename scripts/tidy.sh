@@ -9,7 +9,7 @@
 # only on the files' content: a later commit cannot take a file with a finding out of it.
 set -eu
 
-last_release=170b8b1ae800bc408f4bc810b9f5150575a72769
+last_release=8532fd3e14116c7e28b0e2b9d30e08fc1753194c
 
 cd "$(dirname "$0")/.."
 build=${1:?build directory}

@@ -207,8 +207,9 @@ int strata_open(const char *dir, const strata_options *options, strata **out, st
     /* Each write needs the ledger, and may have borrowed from the arena, which opening it resets. */
     if (st_log_is_ephemeral(&s->log))
         (void)st_remote_ledger_name(s);
-    st_presence_arrive(s, NULL);
     list_handle(s);
+    st_format_leave_old(s);
+    st_presence_arrive(s, NULL);
     st_format_review_if_alone(s);
     *out = s;
     return ST_OK;

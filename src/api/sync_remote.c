@@ -21,6 +21,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 struct round {
     strata *s;
@@ -34,6 +35,7 @@ struct round {
     bool ledger_behind;   /* a published ledger is ahead of ours, and could not be received */
     bool ledger_own;      /* and this copy published it, before a restore */
     bool has_collected;
+    bool has_old_format; /* no replica on the remote has left the formats 1 to 4 */
 };
 
 static int sync_fault(struct round *r)
@@ -325,14 +327,20 @@ static void report_repair(strata *s, const struct st_fork_repaired *m)
 static int take_manifests(struct round *r)
 {
     strata *s = r->s;
-    bool has_raised_format = false;
+    bool has_manifest = false;
+    uint32_t format = 0;
     for (const struct st_remote_ref *ref = r->y.refs; ref < r->y.refs + r->y.ref_count; ref++) {
         if (ref->manifest.name[0] == '\0' || ref->refused)
             continue;
         st_lib_add_name(s, ref->replica, ref->manifest.name);
-        has_raised_format |= ref->manifest.has_raised_format;
+        has_manifest = true;
+        format = MAX(format, ref->manifest.workspace_format);
     }
-    return has_raised_format ? st_lib_log_code(s, st_log_raise_format(&s->log)) : STRATA_OK;
+
+    r->has_old_format = has_manifest && format == 0;
+    if (!st_format_is_written(format)) /* a later one stops this release at its first record */
+        return STRATA_OK;
+    return st_lib_log_code(s, st_log_raise_format(&s->log, format));
 }
 
 static int receive(struct round *r)
@@ -630,6 +638,8 @@ static int exchange(struct round *r, bool *again)
         (void)run_ledger_step(r, take_fetched_entries);
         code = send_outcomes(r);
     }
+    if (code == STRATA_OK && r->has_old_format && !r->s->is_nested)
+        code = st_format_check_old_remote(r->s);
     if (code == STRATA_OK && ST_HAS(r->o, retire) && r->o->retire != NULL)
         code = st_lib_copy_retire(r->s, &r->y, r->o->retire);
 

@@ -18,7 +18,6 @@
 
 #include "api/internal/once_keys.h"
 #include "api/internal/remote_ledger.h"
-#include "api/internal/workspace_format.h"
 #include "base/os/file_io.h"
 #include "base/util/text_scan.h"
 
@@ -30,9 +29,6 @@
 #define NAME_IN_KEY_MAX 80
 /* The description of an operation may be cut, but not before this. Bytes. */
 #define DESCRIPTION_COMPARED 4096
-
-/* Before this format number, the hash of a key was of the arguments as they were written. */
-#define FORMAT_IGNORING_CASE 5
 
 #define TASK_SCOPE   "task-"
 #define FILTER_SCOPE "any"
@@ -346,15 +342,14 @@ static int find_round(struct action_call *call, const struct tool_use *use,
     return code;
 }
 
-/* A round that began under the earlier format still holds under its own keys. */
+/* A round that began before format 5 still holds under its own keys. */
 static int find_keys(struct action_call *call, const struct tool_use *use,
                      const strata_once_tool *rule, const char *task, struct tool_keys *out)
 {
     const char *literal = stem_of(call, use, rule, false);
     const char *folded = stem_of(call, use, rule, true);
     int code = find_round(call, use, rule, task, literal, out);
-    bool may_fold = st_format_number(call->s) >= FORMAT_IGNORING_CASE;
-    if (code != STRATA_OK || !may_fold || strcmp(literal, folded) == 0)
+    if (code != STRATA_OK || strcmp(literal, folded) == 0)
         return code;
 
     bool holds = out->variant_waits || st_operation_is_taken(call->s, out->first);

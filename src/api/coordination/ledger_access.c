@@ -83,7 +83,7 @@ int st_lib_ledger_open_for(strata *s, const char *what, const char *name)
 
 int st_lib_ledger_open_writable(strata *s)
 {
-    if (s->log.damaged)
+    if (s->log.damaged || s->log.refusal != NULL)
         return strata_check(s);
     if (s->log.read_only)
         return st_lib_fail(s, ST_READ_ONLY,

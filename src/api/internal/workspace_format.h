@@ -1,7 +1,7 @@
 /*
  * workspace_format.h - the format number, which says which programs may work in a workspace.
  *
- * Until it has risen, this release writes the earlier format, and works beside 0.11.0. A replica that raises it
+ * Until it has risen, a release writes the format of the release before it, and works beside that. A replica that raises it
  * writes a record which no earlier release can decode, and orders its entries at a level of the ledger which none
  * accepts. Every other replica follows when it receives either. docs/internals/format.md has the details.
  */

@@ -12,7 +12,7 @@
 
 #include <stdio.h>
 
-#define EARLIER_FORMAT 4
+#define LAST_OLD_FORMAT (ST_FORMAT_OLDEST_WRITTEN - 1)
 
 /* --- raising ---------------------------------------------------------------------------------- */
 
@@ -28,9 +28,87 @@ static int record_raise(strata *s)
 static int raise_format(strata *s, bool tells_others)
 {
     ST_TRACE("format: raising the number to %d", ST_FORMAT_NUMBER);
-    int code = st_lib_log_code(s, st_log_raise_format(&s->log));
+    int code = st_lib_log_code(s, st_log_raise_format(&s->log, ST_FORMAT_NUMBER));
     st_point(&s->log, "format.raised");
     return code == STRATA_OK && tells_others ? record_raise(s) : code;
+}
+
+/* An earlier program could neither report the result of its command, nor release its lock with its edits. And
+ * the edits of a job would be lost with it. So the number waits for these. False: there is none. */
+static bool name_running_work(const struct st_format_survey *survey, struct st_buf *out)
+{
+    if (survey->running_key[0] != '\0')
+        st_buf_printf(out, "the command of the key %s is running", survey->running_key);
+    else if (survey->old_lock[0] != '\0')
+        st_buf_printf(out, "an earlier release runs a command under the lock %s", survey->old_lock);
+    else if (survey->job_lease[0] != '\0')
+        st_buf_printf(out, "a job holds %s", survey->job_lease);
+    else
+        return false;
+    return true;
+}
+
+/* --- from the formats 1 to 4 ------------------------------------------------------------------ */
+
+/* A ledger that cannot be read shows no running work. It must not keep `doctor --fix` from writing. */
+static bool refuses_old_format(strata *s, struct st_fault *refusal)
+{
+    struct st_format_survey survey;
+    if (st_format_survey_old(s, &survey) != STRATA_OK)
+        return false;
+
+    ST_AUTO(st_buf_release) struct st_buf work = st_buf_new();
+    if (!name_running_work(&survey, &work)) {
+        if (!survey.has_old_worker)
+            return false;
+        st_buf_add_text(&work, "a worker of an earlier release is running");
+    }
+
+    st_fail(refusal, ST_CONFLICT, "the workspace must rise to format %d before a write, but %.*s",
+            ST_FORMAT_OLDEST_WRITTEN, (int)work.n, work.p);
+    st_hint(refusal, "nothing was changed; try again when that has ended");
+    return true;
+}
+
+/* Files and facts work offline. So if the ledger is out of reach, the entries that are here decide. */
+static void catch_up_if_possible(strata *s)
+{
+    if (st_ledger_exists(s->log.env, s->log.dir) && st_lib_ledger_open(s) == STRATA_OK)
+        (void)st_ledger_confirm(s->ledger);
+}
+
+void st_format_leave_old(strata *s)
+{
+    if (s->log.identity.format != 0 || s->log.read_only)
+        return;
+
+    catch_up_if_possible(s);
+    bool is_refused = refuses_old_format(s, &s->format_refusal);
+    if (!is_refused && st_log_raise_format(&s->log, ST_FORMAT_OLDEST_WRITTEN) != ST_OK) {
+        s->format_refusal = s->log.fault;
+        is_refused = true;
+    }
+    s->error = (strata_error){0};
+
+    /* The ledger was opened for the old format, and for writing. So the next use opens it again. */
+    st_ledger_close(s->ledger);
+    s->ledger = NULL;
+    if (is_refused) {
+        s->log.read_only = true;
+        s->log.refusal = &s->format_refusal;
+    }
+}
+
+int st_format_check_old_remote(strata *s)
+{
+    if (st_log_is_ephemeral(&s->log)) {
+        st_lib_fail(s, ST_DENIED, "the workspace has an old format, which a job does not raise");
+        return st_lib_hint(s, "nothing was changed; upgrade Strata on one of the workspace's "
+                              "machines, and run `strata sync` there");
+    }
+
+    struct st_fault refusal = {0};
+    return refuses_old_format(s, &refusal) ? st_lib_fault(s, &refusal) : STRATA_OK;
 }
 
 /* --- by itself -------------------------------------------------------------------------------- */
@@ -120,7 +198,7 @@ void st_format_review_in_cluster(strata *s)
 
 unsigned st_format_number(const strata *s)
 {
-    return st_format_is_current(s) ? ST_FORMAT_NUMBER : EARLIER_FORMAT;
+    return s->log.identity.format != 0 ? s->log.identity.format : LAST_OLD_FORMAT;
 }
 
 static uint64_t announced_ms(strata *s)
@@ -149,9 +227,7 @@ int st_format_status_get(strata *s, struct st_format_status *out)
     return code;
 }
 
-/* An earlier program could neither report the result of its command, nor release its lock with its edits. And
- * the edits of a job would be lost with it. */
-static int refuse_if_busy(strata *s)
+static int check_raising(strata *s)
 {
     struct st_format_survey survey;
     int code = st_format_survey(s, &survey);
@@ -163,15 +239,10 @@ static int refuse_if_busy(strata *s)
         return st_lib_hint(s, "nothing was changed; upgrade the coordinator, and run this there");
     }
 
-    if (survey.running_key[0] != '\0')
-        st_lib_fail(s, ST_CONFLICT, "the command of the key %s is running", survey.running_key);
-    else if (survey.old_lock[0] != '\0')
-        st_lib_fail(s, ST_CONFLICT, "an earlier release runs a command under the lock %s",
-                    survey.old_lock);
-    else if (survey.job_lease[0] != '\0')
-        st_lib_fail(s, ST_CONFLICT, "a job holds %s", survey.job_lease);
-    else
+    ST_AUTO(st_buf_release) struct st_buf work = st_buf_new();
+    if (!name_running_work(&survey, &work))
         return STRATA_OK;
+    st_lib_fail(s, ST_CONFLICT, "%.*s", (int)work.n, work.p);
     return st_lib_hint(s, "nothing was changed; try again when that has ended");
 }
 
@@ -186,7 +257,7 @@ int st_format_raise_now(strata *s, bool *has_raised)
     if (is_shared)
         code = st_lib_ledger_code(s, st_ledger_confirm(s->ledger));
     if (code == STRATA_OK)
-        code = refuse_if_busy(s);
+        code = check_raising(s);
     if (code == STRATA_OK)
         code = raise_format(s, true);
     if (code != STRATA_OK)

@@ -2,12 +2,18 @@
  * format_raising.h - the moments at which the format number may rise by itself.
  *
  * A replica that was off does not know who has been seen meanwhile. So it decides only with fresh knowledge.
- * None of these fails its caller, or changes the handle's error: the next moment tries again.
+ * A review does not fail its caller, or change the handle's error: the next moment tries again.
  */
 #ifndef ST_FORMAT_RAISING_H
 #define ST_FORMAT_RAISING_H
 
 #include "api/handle/handle.h"
+
+/* When a workspace is opened. This release cannot write the formats 1 to 4, so it raises them without waiting for
+ * absent machines. If that would interrupt a command, the handle becomes read-only, and its writes say why. */
+void st_format_leave_old(strata *s);
+/* Before a sync sends anything to a remote that has one of those formats, since that raises it for all machines. */
+[[nodiscard]] int st_format_check_old_remote(strata *s);
 
 /* When a workspace is opened. It acts only if this replica has never had contact with another. */
 void st_format_review_if_alone(strata *s);

@@ -16,6 +16,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+/* A holder renews its lease, which usually lasts minutes. So after this silence, its machine is taken to be off. */
+#define ABSENT_MS (UINT64_C(60) * 60 * 1000)
+
 struct program_sighting {
     uint64_t replica; /* 0: a job */
     char job[ST_AGENT_SIZE_MAX + 1];
@@ -28,7 +31,9 @@ struct program_sighting {
 
 struct format_search {
     strata *s;
+    uint32_t number; /* to which the format is to rise */
     uint64_t since_ms;
+    uint64_t heard_since_ms; /* what has been silent since then holds nothing up; 0: all does */
     struct program_sighting *list;
     size_t count, cap;
     struct st_format_survey *out;
@@ -50,16 +55,28 @@ static void set_version(struct program_sighting *seen, struct st_str version)
 
 /* --- in the ledger ---------------------------------------------------------------------------- */
 
+static void note_old_holder(struct format_search *k, const struct st_program_request *request)
+{
+    if (st_machine_is_silent(k->s->ledger, request->machine, k->heard_since_ms))
+        return;
+
+    if (request->lock.n == 0)
+        k->out->has_old_worker = true;
+    else
+        (void)snprintf(k->out->old_lock, sizeof k->out->old_lock, "%.*s", (int)request->lock.n,
+                       request->lock.p);
+}
+
 static enum st_code add_request(void *arg, const struct st_program_request *request)
 {
     struct format_search *k = arg;
+    bool is_current = request->format >= k->number;
     struct program_sighting seen = {.replica = request->machine,
                                     .time_ms = request->time_ms,
-                                    .is_current = request->is_current,
-                                    .has_old_process = request->is_running && !request->is_current};
-    if (seen.has_old_process && request->lock.n > 0)
-        (void)snprintf(k->out->old_lock, sizeof k->out->old_lock, "%.*s", (int)request->lock.n,
-                       request->lock.p);
+                                    .is_current = is_current,
+                                    .has_old_process = request->is_running && !is_current};
+    if (seen.has_old_process)
+        note_old_holder(k, request);
 
     /* Without a machine, the entry is of the replica that was the coordinator then. */
     if (request->machine == 0 && !seen.has_old_process)
@@ -86,7 +103,7 @@ static int survey_ledger(struct format_search *k)
     if (code != STRATA_OK)
         return code == STRATA_UNAVAILABLE ? STRATA_OK : code;
 
-    k->out->is_raised_elsewhere = st_ledger_has_raised_format(s->ledger);
+    k->out->is_raised_elsewhere = st_ledger_format(s->ledger) >= k->number;
     k->out->has_ledger = st_ledger_here(s->ledger);
     if (k->out->is_raised_elsewhere || !k->out->has_ledger)
         return STRATA_OK;
@@ -97,9 +114,9 @@ static int survey_ledger(struct format_search *k)
 
     enum st_code got = st_program_requests_each(s->ledger, k->since_ms, add_request, k);
     if (got == ST_OK)
-        got = st_running_key_find(s->ledger, k->out->running_key);
+        got = st_running_key_find(s->ledger, k->heard_since_ms, k->out->running_key);
     if (got == ST_OK)
-        got = st_job_lease_find(s->ledger, k->out->job_lease);
+        got = st_job_lease_find(s->ledger, k->heard_since_ms, k->out->job_lease);
 
     /* Nothing tells the names and programs of these jobs any more. */
     struct program_sighting dropped = {.time_ms = st_dropped_jobs_seen_ms(s->ledger)};
@@ -295,15 +312,33 @@ static int survey_all(struct format_search *k)
     return st_lib_end_with(k->s, got == ST_OK ? judge(k) : got);
 }
 
-int st_format_survey(strata *s, struct st_format_survey *out)
+static uint64_t time_ago_ms(strata *s, uint64_t span_ms)
 {
     uint64_t now_ms = s->log.env->wall_ms(s->log.env->ctx);
-    struct format_search k = {.s = s, .out = out};
-    if (now_ms > ST_COPY_SILENT_MS)
-        k.since_ms = now_ms - ST_COPY_SILENT_MS;
+    return now_ms > span_ms ? now_ms - span_ms : 0;
+}
 
+int st_format_survey(strata *s, struct st_format_survey *out)
+{
     *out = (struct st_format_survey){0};
+    struct format_search k = {.s = s,
+                              .number = ST_FORMAT_NUMBER,
+                              .since_ms = time_ago_ms(s, ST_COPY_SILENT_MS),
+                              .out = out};
     int code = survey_all(&k);
+    free(k.list);
+    return code;
+}
+
+int st_format_survey_old(strata *s, struct st_format_survey *out)
+{
+    *out = (struct st_format_survey){0};
+    struct format_search k = {.s = s,
+                              .number = ST_FORMAT_OLDEST_WRITTEN,
+                              .since_ms = time_ago_ms(s, ST_COPY_SILENT_MS),
+                              .heard_since_ms = time_ago_ms(s, ABSENT_MS),
+                              .out = out};
+    int code = survey_ledger(&k);
     free(k.list);
     return code;
 }

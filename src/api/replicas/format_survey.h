@@ -15,10 +15,13 @@ struct st_format_survey {
         has_ledger; /* otherwise another replica is the coordinator, and the names below are empty */
     char running_key[ST_KEY_SIZE_MAX + 1]; /* "": none */
     char old_lock[ST_NAME_SIZE_MAX + 1]; /* that a process of an earlier program holds; "": none */
+    bool has_old_worker;                 /* such a process has got a claim */
     char job_lease[ST_KEY_SIZE_MAX + 1]; /* a lock or claim that a job holds; "": none */
 };
 
 /* From the records and entries that are here. Not within a read. */
 int st_format_survey(strata *s, struct st_format_survey *out);
+/* For a workspace of the formats 1 to 4. Finds only what is running, and leaves out silent machines. */
+int st_format_survey_old(strata *s, struct st_format_survey *out);
 
 #endif

@@ -18,7 +18,6 @@
 #include "api/storage/archiving_by_jobs.h"
 #include "api/storage/ledger_shrink.h"
 #include "api/storage/redact.h"
-#include "api/storage/retired_replicas.h"
 #include "base/os/file_replace.h"
 #include "engine/store/archive/archive_files.h"
 
@@ -104,9 +103,8 @@ int st_lib_archive(strata *s, const strata_archive_options *o, struct st_dropped
         plan.until_ms = UINT64_MAX;
     else if (o->older_than_ms < now_ms(s))
         plan.until_ms = now_ms(s) - o->older_than_ms;
-    int code =
-        versions != NULL ? st_replicas_check_erasing(s, "follow dropped versions") : STRATA_OK;
-    if (code == STRATA_OK && !o->dry_run && !s->log.read_only)
+    int code = STRATA_OK;
+    if (!o->dry_run && !s->log.read_only)
         code = st_recurring_archive(s, plan.until_ms);
     if (code != STRATA_OK)
         return code;

@@ -14,8 +14,5 @@
 [[nodiscard]] int st_lib_copy_retire(strata *s, const struct st_sync *y, const char *copy);
 /* Fits st_sync.is_retired. */
 bool st_lib_copy_is_retired(void *s, const char *commit);
-/* STRATA_CONFLICT: a replica that has not left would misread an erased file or a dropped version. `what`
- * names that for the message. */
-int st_replicas_check_erasing(strata *s, const char *what);
 
 #endif

@@ -191,7 +191,7 @@ enum st_code st_op_check(const struct st_op *op, const char **what)
     case ST_OP_ACK:
         return blame(dot_valid(op->dot) ? ST_OK : ST_INVALID, "acknowledged write", what);
     case ST_OP_VERSION:
-        if (op->format != 0 && op->format != ST_FORMAT_NUMBER)
+        if (op->format != 0 && !st_format_is_written(op->format))
             return blame(ST_INVALID, "format number", what);
         return blame(st_agent_check(op->value), "version", what);
     case ST_OP_EDIT:

@@ -35,7 +35,7 @@
  *   {"op":"beat","s":STATUS}
  *   {"op":"seen","v":{"<32 hex>":COUNTER,..}}
  *   {"op":"ack","d":"<dot>"}
- *   {"op":"version","v":VERSION[,"format":5]}                            (version_rows.h)
+ *   {"op":"version","v":VERSION[,"format":N]}                            (version_rows.h)
  *   {"op":"edit","e":E[,"at":PLACE[,"id":RUN],"v":TEXT][,"cut":LINES][,"unseen":"<dot>"]}
  *                                                                         (tracked_text.h)
  *   {"op":"save","at":["<dot>",..],"v":TEXT}                              (save_header.h)
@@ -63,11 +63,17 @@
 #include "base/pure/error.h"
 #include "engine/core/logical_clocks.h"
 
-/* The format number of this release, and the first release that has it. docs/internals/format.md says when it
- * rises. Formats 1 to 4 give records the same meaning, so a field for a format number has 0 for all of them. */
-#define ST_FORMAT_NUMBER  5
-#define ST_FORMAT_RELEASE "0.12.0"
-#define ST_FORMAT_FIELD   ",\"format\":5"
+/* The format number of this release, the first release that has it, and the oldest format that it writes.
+ * docs/internals/format.md says when the number rises. Formats 1 to 4 give records the same meaning, so a field
+ * for a format number has 0 for all of them. */
+#define ST_FORMAT_NUMBER         5
+#define ST_FORMAT_RELEASE        "0.12.0"
+#define ST_FORMAT_OLDEST_WRITTEN 5
+
+static inline bool st_format_is_written(uint64_t number)
+{
+    return number >= ST_FORMAT_OLDEST_WRITTEN && number <= ST_FORMAT_NUMBER;
+}
 
 enum st_op_kind {
     ST_OP_UNKNOWN = 0,

@@ -169,8 +169,13 @@ static bool take_version(struct st_str *s, struct st_buf *text, struct st_op *op
 {
     if (!take_field(s, ",\"v\":", text, &op->value))
         return false;
-    if (st_take_text(s, ST_FORMAT_FIELD))
-        op->format = ST_FORMAT_NUMBER;
+    if (!st_take_text(s, ",\"format\":"))
+        return true;
+
+    uint64_t number = 0;
+    if (!st_take_decimal(s, UINT32_MAX, &number) || !st_format_is_written(number))
+        return false;
+    op->format = (uint32_t)number;
     return true;
 }
 

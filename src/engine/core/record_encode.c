@@ -147,8 +147,10 @@ static void add_op(struct st_buf *out, const struct st_op *op)
         break;
     case ST_OP_VERSION:
         add_field(out, ",\"v\":", op->value);
-        if (op->format != 0)
-            st_buf_add_text(out, ST_FORMAT_FIELD);
+        if (op->format != 0) {
+            st_buf_add_text(out, ",\"format\":");
+            st_buf_add_u64(out, op->format);
+        }
         break;
     case ST_OP_EDIT:
         add_field(out, ",\"e\":", op->entity);

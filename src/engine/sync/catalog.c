@@ -272,9 +272,8 @@ enum st_code st_catalog_read(struct st_git *g, const char *commit, struct st_cat
 
 /* --- manifest --------------------------------------------------------------------------------- */
 
-#define KEPT_FROM ",\"kept_from\":"
-/* If 0.11.0 can read no manifest, its `init` makes a second workspace with an empty ledger. So "format" stays 1. */
-#define WORKSPACE_FORMAT ",\"workspace_format\":5"
+#define KEPT_FROM        ",\"kept_from\":"
+#define WORKSPACE_FORMAT ",\"workspace_format\":"
 
 int st_manifest_format(const struct st_manifest *m, char out[ST_MANIFEST_TEXT_SIZE])
 {
@@ -290,8 +289,8 @@ int st_manifest_format(const struct st_manifest *m, char out[ST_MANIFEST_TEXT_SI
     if (m->kept_from > 0)
         n += snprintf(out + n, ST_MANIFEST_TEXT_SIZE - (size_t)n, KEPT_FROM "%" PRIu64,
                       m->kept_from);
-    return n + snprintf(out + n, ST_MANIFEST_TEXT_SIZE - (size_t)n, "%s}\n",
-                        m->has_raised_format ? WORKSPACE_FORMAT : "");
+    return n + snprintf(out + n, ST_MANIFEST_TEXT_SIZE - (size_t)n,
+                        WORKSPACE_FORMAT "%" PRIu32 "}\n", m->workspace_format);
 }
 
 enum st_code st_manifest_parse(const char *text, struct st_manifest *out)
@@ -314,7 +313,9 @@ enum st_code st_manifest_parse(const char *text, struct st_manifest *out)
                ",\"head\":\"%32[0-9a-f]\"}",
                &l->generation, &l->position, l->head) != 3)
         *l = (struct st_published_head){0};
-    out->has_raised_format = strstr(text + end, WORKSPACE_FORMAT) != NULL;
+    const char *format = strstr(text + end, WORKSPACE_FORMAT);
+    if (format != NULL)
+        out->workspace_format = (uint32_t)strtoul(format + strlen(WORKSPACE_FORMAT), NULL, 10);
     const char *kept_from = strstr(text + end, KEPT_FROM);
     out->kept_from = kept_from != NULL ? strtoull(kept_from + strlen(KEPT_FROM), NULL, 10) : 0;
     return ST_OK;

@@ -5,7 +5,7 @@
  *                                    "name":"...","ledger":{"generation":N,"position":N,
  *                                    "head":"<32 hex>"}}\n   on one line; "ledger" is left out
  *                                    where this replica has ordered nothing; "kept_from":N and
- *                                    "workspace_format":5 may follow
+ *                                    "workspace_format":N may follow
  *   board                           heartbeats: lines of <agent> <slot, see
  * engine/store/log/heartbeat_slots.h>
  *   log-<replica>-<epoch>/          one for each epoch of this replica
@@ -110,8 +110,8 @@ struct st_manifest {
     uint64_t workspace, replica;
     char name[ST_AGENT_SIZE_MAX + 1];
     struct st_published_head ledger;
-    uint64_t kept_from;     /* the references of earlier generations may have redacted values */
-    bool has_raised_format; /* the workspace has ST_FORMAT_NUMBER, even if no record says so yet */
+    uint64_t kept_from;        /* the references of earlier generations may have redacted values */
+    uint32_t workspace_format; /* its number, even if no record names that yet; 0: formats 1 to 4 */
 };
 #define ST_MANIFEST_TEXT_SIZE 384
 int st_manifest_format(const struct st_manifest *m, char out[ST_MANIFEST_TEXT_SIZE]);

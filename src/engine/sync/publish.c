@@ -103,7 +103,7 @@ static enum st_code publish(struct st_publication *k)
     if (k->redacted || is_ephemeral)
         y->kept_from = y->generation;
     struct st_manifest m = {id->workspace,  id->replica,  "",
-                            y->ledger_head, y->kept_from, id->format != 0};
+                            y->ledger_head, y->kept_from, id->format};
     snprintf(m.name, sizeof m.name, "%s", is_ephemeral ? ST_EPHEMERAL_NAME : id->name);
     st_manifest_format(&m, text);
     st_manifest_format(&y->mine.manifest, before);

@@ -56,21 +56,10 @@ bool serve_admit(struct serve *server, enum serve_access access)
     return false;
 }
 
-/* Up to 0.11.0, a cookie had the first half of the key. Browsers keep it until the server deletes it. */
-static const char *cookie_of(const struct serve_request *r)
-{
-    return MHD_lookup_connection_value(r->connection, MHD_COOKIE_KIND, r->server->key_name);
-}
-
-bool serve_brings_key(const struct serve_request *r)
-{
-    return serve_parameter(r, "key") != NULL || cookie_of(r) != NULL;
-}
-
 enum MHD_Result serve_sign_in(const struct serve_request *r)
 {
     const char *name = r->server->key_name, *key = r->server->link.key;
-    char no_cookie[64], location[128] = "/"; /* after a wrong key, the page says what to do */
+    char location[128] = "/"; /* after a wrong key, the page says what to do */
     struct MHD_Response *response =
         MHD_create_response_from_buffer(0, NULL, MHD_RESPMEM_PERSISTENT);
     if (response == NULL)
@@ -78,12 +67,6 @@ enum MHD_Result serve_sign_in(const struct serve_request *r)
 
     if (page_key_matches(serve_parameter(r, "key"), key, PAGE_KEY_SIZE))
         (void)snprintf(location, sizeof location, "/#%s=%s", name, key);
-    else if (page_key_matches(cookie_of(r), key, PAGE_KEY_HALF))
-        (void)snprintf(location, sizeof location, "/#%s=%.*s", name, PAGE_KEY_HALF, key);
     (void)MHD_add_response_header(response, "Location", location);
-
-    (void)snprintf(no_cookie, sizeof no_cookie, "%s=; Max-Age=0; Path=/", name);
-    if (cookie_of(r) != NULL)
-        (void)MHD_add_response_header(response, "Set-Cookie", no_cookie);
     return serve_send(r, MHD_HTTP_SEE_OTHER, "text/plain", response);
 }

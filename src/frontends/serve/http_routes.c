@@ -9,7 +9,7 @@
 static enum MHD_Result serve_page(const struct serve_request *r)
 {
     bool is_root = strcmp(r->path, "/") == 0;
-    if (is_root && serve_brings_key(r))
+    if (is_root && serve_parameter(r, "key") != NULL)
         return serve_sign_in(r);
     for (const struct serve_file *f = serve_files; f->path != NULL; f++)
         if (strcmp(f->path, is_root ? "/index.html" : r->path) == 0)

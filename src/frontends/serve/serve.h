@@ -84,8 +84,7 @@ bool serve_is_local(const struct serve_request *r);
 enum serve_access serve_access_of(const struct serve_request *r);
 /* False: too many requests. Each level has its own limit, so strangers cannot use up a person's. */
 bool serve_admit(struct serve *server, enum serve_access access);
-bool serve_brings_key(const struct serve_request *r);
-/* Answers such a request: hands the key to the page, in a fragment that the page then removes. */
+/* Answers a request with the key in its URL: hands the key to the page, in a fragment that the page then removes. */
 enum MHD_Result serve_sign_in(const struct serve_request *r);
 
 /* --- http_replies.c --------------------------------------------------------------------------- */

@@ -191,6 +191,55 @@ static void test_a_replica_follows_a_snapshot(void **state)
     assert_int_equal(format_of("pi"), 5);
 }
 
+/* --- the formats 1 to 4 ----------------------------------------------------------------------- */
+
+static void give_first_format(const char *name)
+{
+    world_run("sed -i 's/\"format\":.,\"snapshots\":0/\"format\":1/' %s/.strata/identity", name);
+}
+
+static void test_an_old_format_rises_before_a_write_without_waiting_for_machines(void **state)
+{
+    (void)state;
+    two_in_earlier_format();
+    give_first_format("desk");
+    give_first_format("pi");
+    set_port("desk", "2");
+    set_port("pi", "3");
+    assert_int_equal(format_of("desk"), ST_FORMAT_OLDEST_WRITTEN);
+    assert_int_equal(format_of("pi"), ST_FORMAT_OLDEST_WRITTEN);
+    world_run("grep -rq '\"format\":5' pi/.strata/log");
+}
+
+static void test_an_old_format_can_be_read_but_not_written_while_a_key_runs(void **state)
+{
+    (void)state;
+    world_init("desk");
+    set_port("desk", "1");
+    strata *earlier = world_open("desk", "otto");
+    strata_op_answer running;
+    strata_op_request request = {.size = sizeof request, .key = "deploy"};
+    ok(earlier, strata_op_begin(earlier, &request, &running));
+    give_first_format("desk");
+
+    strata *s = world_open("desk", "ann");
+    world_shows(s, "api", "port", "1");
+    strata_op op = {STRATA_SET, "api", "port", "2", .value_size = STRATA_NUL};
+    expect_code(s, strata_write(s, &op, 1, 0, NULL, NULL), STRATA_CONFLICT);
+    assert_non_null(strstr(strata_last_error(s)->message, "the key deploy is running"));
+    request.key = "other";
+    expect_code(s, strata_op_begin(s, &request, &(strata_op_answer){0}), STRATA_CONFLICT);
+    assert_int_equal(st_format_number(s), 4);
+    strata_close(s);
+
+    ok(earlier, strata_op_report(earlier, "deploy", running.token, "", 0, running.executor));
+    strata_close(earlier);
+    set_port("desk", "2");
+    assert_int_equal(format_of("desk"), ST_FORMAT_NUMBER);
+}
+
+/* --- mishaps ---------------------------------------------------------------------------------- */
+
 static void upgrade_desk(void)
 {
     world_merge("desk", "pi");
@@ -237,6 +286,8 @@ int main(void)
         TEST(test_a_machine_counts_for_30_days),
         TEST(test_a_replica_follows_a_record),
         TEST(test_a_replica_follows_a_snapshot),
+        TEST(test_an_old_format_rises_before_a_write_without_waiting_for_machines),
+        TEST(test_an_old_format_can_be_read_but_not_written_while_a_key_runs),
         TEST(test_a_kill_or_a_power_failure_at_any_step_loses_nothing),
     };
     return cmocka_run_group_tests_name("format number", tests, NULL, NULL);

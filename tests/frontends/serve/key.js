@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { newPage } from './browser.js';
 import { page, scene, sees } from './scene.js';
 import { eventually } from './world.js';
 
@@ -31,17 +30,6 @@ export function keyStaysWithItsServer() {
     const [tab] = await Promise.all([page.waitForEvent('popup'), page.evaluate('void open("/", "", "noopener")')]);
     await sees('main', 'first', tab);
     await tab.close();
-
-    // 0.11.0 has left half the key in a cookie, and half in the page's storage.
-    const name = (await fetch(w.origin)).headers.get('Strata-Key-Name') ?? '';
-    const upgraded = await newPage();
-    await upgraded.goto(w.origin);
-    await upgraded.evaluate(`localStorage.setItem('proof', '${w.key.slice(32)}')`);
-    await upgraded.context().addCookies([{ name, value: w.key.slice(0, 32), url: w.origin, httpOnly: true }]);
-    await upgraded.reload();
-    await sees('main', 'first', upgraded);
-    await upgraded.goto(other.url);
-    await upgraded.close();
 
     // The open tab goes on asking when another server has taken the port.
     await w.stop();

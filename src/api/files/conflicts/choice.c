@@ -191,9 +191,8 @@ static int record_choice(struct st_tracked *t, uint32_t id, struct st_str given)
     if (code != STRATA_OK)
         return code;
 
-    /* An earlier release ignores the word, and would merge to another text. */
     bool was_in_file = x.chosen != NULL && x.chosen->is_kept;
-    if (was_in_file && x.conflict->kind == ST_CONFLICT_LINES && st_format_is_current(t->s))
+    if (was_in_file && x.conflict->kind == ST_CONFLICT_LINES)
         t->save.chosen_conflict = id;
 
     x.conflict->is_closed = true;

@@ -5,6 +5,7 @@
 #include "engine/store/log/log_search.h"
 
 #include <inttypes.h>
+#include <sys/param.h>
 
 /* --- whether it is needed, and fits ------------------------------------------------------------ */
 
@@ -89,11 +90,11 @@ static enum st_code check_forks(struct st_archiving *n, const struct st_state *s
                           "rollback, run `strata restored` and try again; otherwise, " HINT_SAVE);
 }
 
-static enum st_code note_format(void *has_raised_format, enum st_snapshot_line kind,
-                                const struct st_record *r)
+static enum st_code note_format(void *arg, enum st_snapshot_line kind, const struct st_record *r)
 {
+    uint32_t *highest = arg;
     for (size_t i = 0; kind == ST_SNAPSHOT_RECORD && i < r->op_count; i++)
-        *(bool *)has_raised_format |= r->ops[i].format != 0;
+        *highest = MAX(*highest, r->ops[i].format);
     return ST_OK;
 }
 
@@ -104,14 +105,13 @@ static enum st_code check_fit(struct st_archiving *n)
     if (st_index_state(n->cut, &state) != ST_OK)
         return st_fail(&n->log->fault, ST_NO_MEMORY, "out of memory");
 
-    bool has_raised_format = false;
-    enum st_code code =
-        st_snapshot_each(n->log, n->other->path.text, note_format, &has_raised_format);
+    uint32_t format = 0;
+    enum st_code code = st_snapshot_each(n->log, n->other->path.text, note_format, &format);
     if (code == ST_OK)
         code = check_forks(n, state);
     if (code == ST_OK)
         code = st_folds_admit(n->log, &state->applied, &n->other->head.covers);
-    return code == ST_OK && has_raised_format ? st_log_raise_format(n->log) : code;
+    return code == ST_OK ? st_log_raise_format(n->log, format) : code;
 }
 
 /* --- merging ---------------------------------------------------------------------------------- */

@@ -120,7 +120,7 @@ struct st_identity {
     char name[64 + 1]; /* the replica's name for people, as an agent name */
     char reason[32];   /* for this epoch: init, join, boot, copy, dead, doubt, repair, upgrade */
     char number_suffix[ST_SUFFIX_SIZE_MAX + 1]; /* of numbers made here; "": the founding replica */
-    /* Of the workspace: ST_FORMAT_NUMBER, or 0. A ledger's log always has 0. */
+    /* Of the workspace, or 0 for the formats 1 to 4. A ledger's log always has 0. */
     uint32_t format;
     union {
         bool allows_snapshots; /* of records: they may be archived or redacted */
@@ -145,9 +145,10 @@ struct st_log {
     const struct st_alloc *alloc; /* borrowed */
     char dir[ST_PATH_SIZE];       /* state directory */
     bool read_only;
-    bool epochs_used_up; /* read-only because no further epoch can begin */
-    bool full;           /* read-only because the disk had no room when it was opened */
-    bool damaged;        /* read-only because a new epoch cannot begin before a repair */
+    bool epochs_used_up;            /* read-only because no further epoch can begin */
+    bool full;                      /* read-only because the disk had no room when it was opened */
+    bool damaged;                   /* read-only because a new epoch cannot begin before a repair */
+    const struct st_fault *refusal; /* borrowed: another reason for being read-only, or NULL */
     struct st_identity identity;
     struct st_page *page; /* NULL when read-only and the page cannot be mapped */
     bool copies_on_write; /* the page's file system may: see st_page_can_store() */
@@ -256,13 +257,14 @@ void st_log_drop(struct st_log *log, enum st_lock_kind kind);
 /* Begins a new epoch for the caller's own reason ("doubt", ...); takes the append lock itself. */
 enum st_code st_log_renew(struct st_log *log, const char *reason);
 
-/* Each sets its field of the identity. If that is new, an epoch begins, so running processes notice it. */
+/* Each raises its field of the identity. If that is new, an epoch begins, so running processes notice it. */
 enum st_code st_log_allow_snapshots(struct st_log *log);
-[[nodiscard]] enum st_code st_log_raise_format(struct st_log *log);
+[[nodiscard]] enum st_code st_log_raise_format(struct st_log *log, uint32_t number);
 /* Begins a new segment now. The append lock is held, and snapshots are allowed. */
 [[nodiscard]] enum st_code st_log_close_segment(struct st_log *log);
 
-/* Lets an empty replica join another workspace. That may have an earlier format, so the replica forgets its own. */
+/* Lets an empty replica join another workspace. That may have an earlier format, so the replica begins
+ * with the oldest that it can write. */
 [[nodiscard]] enum st_code st_log_set_workspace(struct st_log *log, uint64_t workspace);
 
 /* --- reading ---------------------------------------------------------------------------------- */

@@ -398,9 +398,9 @@ enum st_code st_log_allow_snapshots(struct st_log *log)
     return code;
 }
 
-static enum st_code raise_locked(struct st_log *log)
+static enum st_code raise_locked(struct st_log *log, uint32_t number)
 {
-    log->identity.format = ST_FORMAT_NUMBER;
+    log->identity.format = number;
 
     /* Each replica that joins comes here while it is empty, and need not spend an epoch on that. */
     if (st_page_tail(log->page).counter == 0)
@@ -412,16 +412,17 @@ static enum st_code raise_locked(struct st_log *log)
     return code;
 }
 
-enum st_code st_log_raise_format(struct st_log *log)
+enum st_code st_log_raise_format(struct st_log *log, uint32_t number)
 {
-    if (log->identity.format != 0)
+    if (log->identity.format >= number)
         return ST_OK;
 
     enum st_code code = st_log_lock(log);
-    if (code == ST_OK && log->identity.format == 0) {
-        code = raise_locked(log);
+    uint32_t before = log->identity.format; /* another process may have raised it meanwhile */
+    if (code == ST_OK && before < number) {
+        code = raise_locked(log, number);
         if (code != ST_OK)
-            log->identity.format = 0;
+            log->identity.format = before;
     }
     st_log_unlock(log);
     return code;
@@ -434,7 +435,8 @@ enum st_code st_log_set_workspace(struct st_log *log, uint64_t workspace)
         return code;
     struct st_identity id = log->identity;
     id.workspace = workspace;
-    id.format = 0;
+    if (id.format > ST_FORMAT_OLDEST_WRITTEN)
+        id.format = ST_FORMAT_OLDEST_WRITTEN;
     st_suffix_renew(&id);
     code = st_identity_store(log, &id);
     if (code == ST_OK)

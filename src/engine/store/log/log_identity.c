@@ -35,18 +35,18 @@ static const char *take_format(const char *text, struct st_identity *id)
 {
     char format[2], snapshots[2];
     int end = 0;
-    if (text == NULL || sscanf(text, "{" KEY "%1[1-5]%n", format, &end) != 1)
+    if (text == NULL || sscanf(text, "{" KEY "%1[1-9]%n", format, &end) != 1)
         return NULL;
 
     text += end;
-    if (format[0] - '0' < ST_FORMAT_NUMBER) {
+    if (format[0] - '0' < ST_FORMAT_OLDEST_WRITTEN) {
         id->allows_snapshots = format[0] == '2' || format[0] == '4';
         return text;
     }
 
     if (sscanf(text, " ," KEY "%1[01]%n", snapshots, &end) != 1)
         return NULL;
-    id->format = ST_FORMAT_NUMBER;
+    id->format = (uint32_t)(format[0] - '0');
     id->allows_snapshots = snapshots[0] == '1';
     return text + end;
 }

@@ -10,6 +10,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 /* Bytes gathered before one write: with what the last line adds, they stay in the processor's cache. */
 #define COPY_SIZE (64u * 1024)
@@ -45,7 +46,7 @@ struct receiving {
     size_t need_count, need_cap;
     struct st_hlc latest;
     uint64_t number;        /* the highest number in the received records */
-    bool has_raised_format; /* one of them says so */
+    uint32_t format;        /* the highest that one of them names */
     bool copying;           /* into the open segment */
     struct st_buf gathered; /* lines that are not written yet */
     uint64_t offset;        /* where they end in the segment */
@@ -148,7 +149,7 @@ static enum st_code note(struct receiving *k, size_t run, const struct st_record
         k->number = r->number;
     k->runs[run].end = r->dot.counter;
     for (const struct st_op *op = r->ops; op < r->ops + r->op_count; op++) {
-        k->has_raised_format |= op->format != 0;
+        k->format = MAX(k->format, op->format);
         k->runs[run].has_content |= op->kind != ST_OP_SEEN && op->kind != ST_OP_VERSION;
         for (size_t i = 0; op->kind == ST_OP_SEEN && i < op->vector.count; i++) {
             if (!st_grow(&k->needs, &k->need_cap, k->need_count + 1, sizeof *k->needs))
@@ -331,8 +332,8 @@ static enum st_code name_them(struct receiving *k)
     }
     if (code == ST_OK)
         code = st_folds_admit(k->log, &k->context, &op->vector);
-    if (code == ST_OK && k->has_raised_format)
-        code = st_log_raise_format(k->log);
+    if (code == ST_OK)
+        code = st_log_raise_format(k->log, k->format);
     if (code == ST_OK)
         code = st_log_lock(k->log);
     if (code == ST_OK) {
@@ -429,8 +430,8 @@ static enum st_code receive_logs(struct st_log *log, const char *dir,
     enum st_code code = receiving_begin(&k);
     if (code == ST_OK)
         code = check_workspace(log, dir, there->workspace, adopt, out);
-    if (code == ST_OK && there->format != 0) /* it may have no record that says so */
-        code = st_log_raise_format(log);
+    if (code == ST_OK) /* the other replica may have no record that names its format */
+        code = st_log_raise_format(log, there->format);
     if (code == ST_OK && published &&
         !st_log_is_ephemeral(log)) /* its own log is never published */
         code = st_fork_repair(log, dir, &out->mended);

@@ -46,6 +46,10 @@ static enum st_code lock_timeout(struct st_log *log, enum st_lock_kind kind, uin
 
 enum st_code st_log_refuse(struct st_log *log)
 {
+    if (log->refusal != NULL) {
+        log->fault = *log->refusal;
+        return log->fault.code;
+    }
     if (log->epochs_used_up)
         return st_epochs_used_up(log);
     if (log->damaged) {

@@ -49,9 +49,10 @@
 #define ST_ENTRY_COMMANDS_MAX 48
 
 /* A shared ledger has a *level*, and a program that does not know it neither appends nor applies. Level 1 goes
- * with formats 1 to 4, and level 2 with format 5. No replica orders an entry below the level of its format. So
- * a program that cannot read a holder's records does not get the next grant. */
-#define ST_LEDGER_LEVEL 2
+ * with formats 1 to 4, and each later format has the next level. No replica orders an entry below the level of its
+ * format. So a program that cannot read a holder's records does not get the next grant. */
+#define ST_FORMAT_ABOVE_LEVEL 3
+#define ST_LEDGER_LEVEL       (ST_FORMAT_NUMBER - ST_FORMAT_ABOVE_LEVEL)
 
 /* The name of a place: a name for people, and a part that differs in each copy. Bytes, with the
  * NUL. */

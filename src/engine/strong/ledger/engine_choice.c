@@ -10,6 +10,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 static bool ledger_dir(const char *state_dir, const char *name, char out[ST_PATH_SIZE])
 {
@@ -168,25 +169,30 @@ enum st_code st_engine_follow(struct st_file *f)
 uint64_t st_engine_level_needed(struct st_file *f)
 {
     if (f->records == NULL)
-        return 1;
+        return ST_FORMAT_OLDEST_WRITTEN - ST_FORMAT_ABOVE_LEVEL;
 
     /* Another process may have raised the format. That has begun an epoch, which this call notices. */
     struct st_tail ignored;
     (void)st_log_tail(f->records, &ignored);
-    return f->records->identity.format != 0 ? ST_LEDGER_LEVEL : 1;
+    return MAX(f->records->identity.format, ST_FORMAT_OLDEST_WRITTEN) - ST_FORMAT_ABOVE_LEVEL;
 }
 
-bool st_ledger_has_raised_format(struct st_ledger *s)
+uint32_t st_ledger_format(struct st_ledger *s)
 {
     if (!st_ledger_is_shared(s))
-        return false;
+        return 0;
 
     struct st_file *f = st_file_of(s->order);
-    if (st_ledger_remote(s) == NULL)
-        return st_etcd_cursor(f->etcd).guard.level >= ST_LEDGER_LEVEL;
+    uint64_t level = 0;
+    if (st_ledger_remote(s) == NULL) {
+        level = st_etcd_cursor(f->etcd).guard.level;
+    } else {
+        st_git_cursor_load(f->git);
+        level = f->git->cursor.header.level;
+    }
 
-    st_git_cursor_load(f->git);
-    return f->git->cursor.header.level >= ST_LEDGER_LEVEL;
+    uint64_t number = level + ST_FORMAT_ABOVE_LEVEL;
+    return st_format_is_written(number) ? (uint32_t)number : 0;
 }
 
 enum st_code st_ledger_open(struct st_ledger **out, const struct st_env *env,

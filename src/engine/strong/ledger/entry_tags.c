@@ -31,12 +31,13 @@ static bool decode_tag(const struct st_entry *e, struct st_buf *scratch, struct 
            c->kind == ST_CMD_DESCRIBE && st_str_equal(c->key, ST_STR(ST_REQUEST_TAG_KEY));
 }
 
-/* An earlier release repeats the request's tag there, which is an even number. */
-bool st_tag_has_format(struct st_ledger *s, const struct st_entry *e)
+/* Before format 5, a tag had the request's random number in that place too. */
+uint32_t st_tag_format(struct st_ledger *s, const struct st_entry *e)
 {
     ST_AUTO(st_buf_release) struct st_buf scratch = {.alloc = s->scratch.alloc};
     struct st_command c;
-    return decode_tag(e, &scratch, &c) && c.parameters[1] == ST_FORMAT_NUMBER;
+    bool has_format = decode_tag(e, &scratch, &c) && st_format_is_written(c.parameters[1]);
+    return has_format ? (uint32_t)c.parameters[1] : 0;
 }
 
 void st_tag_read_job(struct st_ledger *s, const struct st_entry *e, char job[ST_NAME_SIZE_MAX + 1])

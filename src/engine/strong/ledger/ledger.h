@@ -74,8 +74,8 @@ bool st_ledger_here(struct st_ledger *s);
 /* The same as a code: ST_OK, or ST_UNAVAILABLE with a fault that says where to go. Not between
  * begin and end. */
 enum st_code st_ledger_decides(struct st_ledger *s);
-/* Whether a replica with format 5 has written to this shared ledger. Sends no request. */
-bool st_ledger_has_raised_format(struct st_ledger *s);
+/* The highest format number of the replicas that have written to this shared ledger, or 0. Sends no request. */
+uint32_t st_ledger_format(struct st_ledger *s);
 /* The workspace that the ledger belongs to. */
 uint64_t st_ledger_workspace(const struct st_ledger *s);
 

@@ -61,8 +61,8 @@ enum st_code st_ledger_refuse_move(struct st_ledger *s);
 
 /* The last command of an entry that belongs to a request, or names its job or its format number. */
 struct st_command st_tag_command(const struct st_ledger *s);
-/* Whether the entry has a tag that a program with ST_FORMAT_NUMBER has written. */
-bool st_tag_has_format(struct st_ledger *s, const struct st_entry *e);
+/* The highest format number of the program that has written the entry's tag, or 0. */
+uint32_t st_tag_format(struct st_ledger *s, const struct st_entry *e);
 /* Leaves `job` as it is if the entry names none. */
 void st_tag_read_job(struct st_ledger *s, const struct st_entry *e, char job[ST_NAME_SIZE_MAX + 1]);
 

@@ -52,6 +52,42 @@ static enum st_code find_start(struct st_ledger *s, uint64_t since_ms, uint64_t 
     return code;
 }
 
+/* --- silent machines -------------------------------------------------------------------------- */
+
+struct origin_search {
+    uint64_t machine, since_ms;
+    bool is_heard;
+};
+
+static enum st_code stop_at_origin(void *arg, uint64_t position, const struct st_entry *e)
+{
+    struct origin_search *search = arg;
+    ST_AUTO(st_buf_release) struct st_buf scratch = st_buf_new();
+    (void)position;
+
+    for (size_t i = 0; i < e->count && !search->is_heard; i++) {
+        struct st_command c;
+        if (st_command_decode(st_entry_command(e, i), &scratch, &c) != ST_OK)
+            continue;
+        bool is_its_entry = c.kind == ST_CMD_ORIGIN && c.machine == search->machine;
+        search->is_heard = is_its_entry && c.time_ms >= search->since_ms;
+    }
+    return search->is_heard ? ST_SCAN_STOP : ST_OK;
+}
+
+bool st_machine_is_silent(struct st_ledger *s, uint64_t machine, uint64_t since_ms)
+{
+    if (since_ms == 0 || machine == 0 || st_ledger_is_own(s, machine))
+        return false;
+
+    struct origin_search search = {machine, since_ms, false};
+    uint64_t after = 0;
+    enum st_code code = find_start(s, since_ms, &after);
+    if (code == ST_OK)
+        code = st_chain_each(s, after, stop_at_origin, &search);
+    return code == ST_OK && !search.is_heard;
+}
+
 /* --- requests --------------------------------------------------------------------------------- */
 
 struct request_search {
@@ -119,7 +155,7 @@ static enum st_code visit_entry(void *arg, uint64_t position, const struct st_en
         st_tag_read_job(search->s, e, job);
         job[strcspn(job, " ")] = '\0';
         request.time_ms = c.time_ms;
-        request.is_current = st_tag_has_format(search->s, e);
+        request.format = st_tag_format(search->s, e);
         request.is_running = c.kind == ST_CMD_LEASE_ACQUIRE && is_live(search, c.run);
         if (request.is_running && c.lease == ST_LEASE_LOCK)
             request.lock = c.key;
@@ -154,6 +190,7 @@ uint64_t st_dropped_jobs_seen_ms(struct st_ledger *s)
 
 struct running_search {
     struct st_ledger *s;
+    uint64_t heard_since_ms;
     char *key;
 };
 
@@ -171,14 +208,17 @@ static enum st_code stop_at_running(void *arg, const struct st_operation *o)
     const struct running_search *search = arg;
     if (!may_be_running(search->s, o))
         return ST_OK;
+    if (st_machine_is_silent(search->s, o->machine, search->heard_since_ms))
+        return ST_OK;
 
     (void)snprintf(search->key, ST_KEY_SIZE_MAX + 1, "%.*s", (int)o->key.n, o->key.p);
     return ST_SCAN_STOP;
 }
 
-enum st_code st_running_key_find(struct st_ledger *s, char key[ST_KEY_SIZE_MAX + 1])
+enum st_code st_running_key_find(struct st_ledger *s, uint64_t heard_since_ms,
+                                 char key[ST_KEY_SIZE_MAX + 1])
 {
-    struct running_search search = {s, key};
+    struct running_search search = {s, heard_since_ms, key};
     struct st_rules *rules = st_ledger_rules(s);
     key[0] = '\0';
     enum st_code code =
@@ -194,14 +234,17 @@ static enum st_code stop_at_lease_of_job(void *arg, const struct st_lease *lease
     bool is_of_job = lease->held && st_machine_is_ephemeral(lease->machine);
     if (!is_of_job || !st_ledger_lease_holds(search->s, lease))
         return ST_OK;
+    if (st_machine_is_silent(search->s, lease->machine, search->heard_since_ms))
+        return ST_OK;
 
     (void)snprintf(search->key, ST_KEY_SIZE_MAX + 1, "%.*s", (int)lease->name.n, lease->name.p);
     return ST_SCAN_STOP;
 }
 
-enum st_code st_job_lease_find(struct st_ledger *s, char name[ST_KEY_SIZE_MAX + 1])
+enum st_code st_job_lease_find(struct st_ledger *s, uint64_t heard_since_ms,
+                               char name[ST_KEY_SIZE_MAX + 1])
 {
-    struct running_search search = {s, name};
+    struct running_search search = {s, heard_since_ms, name};
     struct st_rules *rules = st_ledger_rules(s);
     name[0] = '\0';
     enum st_code code = st_lease_each(rules, ST_LEASE_LOCK, stop_at_lease_of_job, &search);

@@ -7,7 +7,6 @@ const SILENCE_MS = 15000;
 const HIDDEN_MS = 30000;
 /** A little longer than the server lets a command run. */
 const REQUEST_MS = 65000;
-const KEY_SIZE = 64;
 /** The HTTP status for a repeat that has come before the first request's answer. */
 const STILL_RUNNING = 425;
 
@@ -22,9 +21,7 @@ export function keepKey() {
   const [, name, key] = /^#(strata-[\da-f]{8})=([\da-f]+)$/.exec(location.hash) ?? [];
   if (!name) return;
 
-  // The cookie of 0.11.0 brings only the first half. That release has stored the second one here.
-  const rest = key.length < KEY_SIZE ? (localStorage.getItem('proof') ?? '') : '';
-  localStorage.setItem(name, key + rest);
+  localStorage.setItem(name, key);
   history.replaceState(null, '', '/');
 }
 

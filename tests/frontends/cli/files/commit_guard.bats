@@ -179,14 +179,6 @@ staged() {
     is_refused "diary.md is excepted" -C a push
 }
 
-@test "a repository that 0.11.0 has created gets the guard with the first command" {
-    find_old
-    put a/MEMORY.md '- A note.'
-    STRATA=$old create
-    strata -C a status >/dev/null
-    refuses_env a
-}
-
 @test "in the user's own repository, the preview says that commits can publish credentials" {
     git init -q a
     git -C a commit -q --allow-empty -m Begin

@@ -79,11 +79,18 @@ share_notes() {
     same "$(modes a/.git/worktrees/linked/strata-views)" 700
 }
 
+# Up to 0.11.0, the umask gave the modes, and the mark of converted state had another name.
+as_of_old_release() { # as_of_old_release STATE [MODE]
+    rm -f "$1/migrated"
+    chmod -R "${2:-go+rX}" "$1"
+}
+
 @test "the first command closes what 0.11.0 has left open, unless a group shares it" {
-    find_old
     umask 022
     put a/note.md text
-    STRATA=$old share_folder a
+    share_folder a
+    chmod go+rx a/.git
+    as_of_old_release a/.git/strata
     same "$(modes a/.git a/.git/strata)" '755 755'
     strata -C a status
     same "$(modes a/.git)" 700
@@ -91,12 +98,14 @@ share_notes() {
 
     git init -q own
     git -C own commit -qm one --allow-empty
-    "$old" -C own init
+    strata -C own init
+    as_of_old_release own/.git/strata
     strata -C own status
     same "$(modes own/.git own/.git/strata)" '755 700'
 
     mkdir -m 2775 team
-    "$old" -C team init
+    strata -C team init
+    as_of_old_release team/.strata g+rwX,o+rX
     strata -C team status
     same "$(modes team/.strata)" 2775
 }
@@ -192,10 +201,10 @@ is_locked_out() { # is_locked_out COMMAND
 }
 
 @test "a state of 0.11.0 that a group can write to stays shared" {
-    find_old
     with_second_user
     git init -q
-    "$old" init
+    strata init
+    as_of_old_release .git/strata
     chgrp -R $TEAM .
     chmod -R g+rwX .
     strata add one
@@ -205,9 +214,9 @@ is_locked_out() { # is_locked_out COMMAND
 }
 
 @test "a state of 0.11.0 that an ACL opens to a group stays shared" {
-    find_old
     with_second_user
-    "$old" init
+    strata init
+    as_of_old_release .strata
     command -v setfacl || skip "NOTICE: setfacl is not installed"
     setfacl -R -m "g:$TEAM:rwX,d:g:$TEAM:rwX" .
     strata add one
@@ -215,10 +224,10 @@ is_locked_out() { # is_locked_out COMMAND
 }
 
 @test "a umask of 002 shares neither a new state, nor an old one with a private group" {
-    find_old
     with_second_user
     umask 002
-    "$old" init
+    strata init
+    as_of_old_release .strata g+rwX,o+rX
     same "$(modes .strata)" 775
     strata status
     same "$(modes .strata)" 700
