@@ -15,7 +15,7 @@ jobs:
       - run: apt-get update && apt-get install -y git make ca-certificates
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # the tests of an upgrade build 0.11.0
+          fetch-depth: 0 # the tests of an upgrade build 0.12.0
       - uses: actions/setup-node@v4
         with:
           node-version: 26

@@ -4,7 +4,7 @@
 
 /* --- errors ----------------------------------------------------------------------------------- */
 
-#define STRATA_VERSION "0.12.0"
+#define STRATA_VERSION "0.13.0"
 #define STRATA_NUL     SIZE_MAX
 
 enum {

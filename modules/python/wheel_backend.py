@@ -5,7 +5,7 @@ import sys
 import zipfile
 from pathlib import Path
 
-VERSION = "0.12.0"
+VERSION = "0.13.0"
 NAME = f"strata_coord_client-{VERSION}"
 METADATA = f"""\
 Metadata-Version: 2.1

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-OLD_VERSION = "0.11.0"
+OLD_VERSION = "0.12.0"
 LIMIT_S = 600  # for a boot or a command
 PATIENCE_S = 300  # for what the services do by themselves; they may collect edits for two minutes
 POLL_S = 2  # each look takes time from the services

@@ -336,16 +336,12 @@ class Story:
         self.expect_edits_travel("work/PLANS.md")
 
         self.guest.install("new")
-        for user in self.users:
-            # In Bob's turn, the two releases sync with each other.
-            self.expect_edits_travel("work/PLANS.md")
-            service = Service(user, "work")
-            self.expect(service.program() == f"{PROGRAM} (deleted)", "the old service runs until share", service.program())
-            self.expect_match(user.run("strata -C work status"), OLD_PROGRAM_WARNING)
-
-            self.expect_working_service(user, "work", user.run_and_agree("cd work && strata share"))
-            self.expect_no_match(user.run("strata -C work status"), OLD_PROGRAM_WARNING)
+        services = [Service(user, "work") for user in self.users]
+        is_renewed = comes_true(lambda: all(service.program() == PROGRAM for service in services))
+        self.expect(is_renewed, "each service executes the new program", [service.program() for service in services])
         self.expect_edits_travel("work/PLANS.md")
+        for user in self.users:
+            self.expect_no_match(user.run("strata -C work status"), OLD_PROGRAM_WARNING)
 
 
 STEPS = [

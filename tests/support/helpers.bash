@@ -55,10 +55,10 @@ strata() {
     "$STRATA" "$@" || note_exit $? strata "$@"
 }
 
-# For the tests of an upgrade: sets `old` to the program of 0.11.0. The first call builds it.
+# For the tests of an upgrade: sets `old` to the program of 0.12.0. The first call builds it.
 find_old() {
     old=$("${BASH_SOURCE[0]%/*}/../compat/build-old.sh" "${STRATA_OLD_DIR:-${STRATA%/*}/old}") || [ $? = 77 ]
-    [ -n "$old" ] || skip "version 0.11.0 is not in this history"
+    [ -n "$old" ] || skip "version 0.12.0 is not in this history"
 }
 
 # try STATUS ARGUMENT...: run with standard output in $output and standard error in $stderr

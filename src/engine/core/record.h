@@ -66,8 +66,8 @@
 /* The format number of this release, the first release that has it, and the oldest format that it writes.
  * docs/internals/format.md says when the number rises. Formats 1 to 4 give records the same meaning, so a field
  * for a format number has 0 for all of them. */
-#define ST_FORMAT_NUMBER         5
-#define ST_FORMAT_RELEASE        "0.12.0"
+#define ST_FORMAT_NUMBER         6
+#define ST_FORMAT_RELEASE        "0.13.0"
 #define ST_FORMAT_OLDEST_WRITTEN 5
 
 static inline bool st_format_is_written(uint64_t number)

@@ -1,11 +1,12 @@
-/* test_format_number.c - when the format number rises, and who follows. upgrade.bats has the real 0.11.0. */
+/* test_format_number.c - when the format number rises, and who follows. upgrade.bats has the real 0.12.0. */
 #include "support/lib_world.h"
 
 #include "api/handle/handle.h"
 #include "api/internal/workspace_format.h"
 #include "engine/store/log/log_receive.h"
 
-#define DAY_MS (INT64_C(24) * 60 * 60 * 1000)
+#define EARLIER (ST_FORMAT_NUMBER - 1)
+#define DAY_MS  (INT64_C(24) * 60 * 60 * 1000)
 
 static unsigned format_of(const char *name)
 {
@@ -33,7 +34,7 @@ static void set_port_with_old_program(const char *name, const char *value)
 
 static void lower_format(const char *name)
 {
-    world_run("sed -i 's/\"format\":5,\"snapshots\":0/\"format\":1/' %s/.strata/identity", name);
+    world_run("sed -i 's/\"format\":6/\"format\":5/' %s/.strata/identity", name);
 }
 
 /* `desk` is the coordinator, and has the new program. `pi` has an earlier one. */
@@ -75,8 +76,8 @@ static void test_a_new_workspace_has_it_and_so_has_each_replica_that_joins(void 
     world_init("desk");
     world_init("pi");
     world_merge("pi", "desk");
-    assert_int_equal(format_of("desk"), 5);
-    assert_int_equal(format_of("pi"), 5);
+    assert_int_equal(format_of("desk"), ST_FORMAT_NUMBER);
+    assert_int_equal(format_of("pi"), ST_FORMAT_NUMBER);
     assert_int_equal(world_records("pi", NULL), 0);
 }
 
@@ -86,7 +87,7 @@ static void test_a_replica_that_is_alone_raises_it_when_it_is_opened(void **stat
     world_init("desk");
     set_port_with_old_program("desk", "1");
     lower_format("desk");
-    assert_int_equal(format_of("desk"), 5);
+    assert_int_equal(format_of("desk"), ST_FORMAT_NUMBER);
 }
 
 static void test_until_then_no_record_names_it(void **state)
@@ -94,9 +95,9 @@ static void test_until_then_no_record_names_it(void **state)
     (void)state;
     two_in_earlier_format();
     set_port("desk", "2");
-    assert_int_equal(format_of("desk"), 4);
+    assert_int_equal(format_of("desk"), EARLIER);
     waits_for("desk", "pi");
-    world_run("! grep -rq '\"format\":5' desk/.strata/log desk/.strata/identity");
+    world_run("! grep -rq '\"format\":6' desk/.strata/log desk/.strata/identity");
 }
 
 static void test_it_rises_when_the_last_machine_has_the_new_program(void **state)
@@ -104,12 +105,12 @@ static void test_it_rises_when_the_last_machine_has_the_new_program(void **state
     (void)state;
     two_in_earlier_format();
     world_merge("pi", "desk");
-    assert_int_equal(format_of("pi"), 4); /* it cannot see which keys are running */
+    assert_int_equal(format_of("pi"), EARLIER); /* it cannot see which keys are running */
     world_merge("desk", "pi");
-    assert_int_equal(format_of("desk"), 5);
+    assert_int_equal(format_of("desk"), ST_FORMAT_NUMBER);
     waits_for("desk", NULL);
     world_merge("pi", "desk");
-    assert_int_equal(format_of("pi"), 5);
+    assert_int_equal(format_of("pi"), ST_FORMAT_NUMBER);
     world_merge("desk", "pi");
     world_same_digest("desk", "pi");
 }
@@ -124,7 +125,7 @@ static void test_only_the_coordinator_raises_it(void **state)
     world_merge("pi", "desk");
     strata *s = world_open("pi", NULL);
     expect_code(s, st_format_raise_now(s, &has_raised), STRATA_UNAVAILABLE);
-    assert_int_equal(st_format_number(s), 4);
+    assert_int_equal(st_format_number(s), EARLIER);
     strata_close(s);
     world_clock_ms = 0;
 }
@@ -135,7 +136,7 @@ static void test_a_new_replica_takes_on_the_earlier_format(void **state)
     two_in_earlier_format();
     world_init("new");
     world_merge("new", "desk");
-    assert_int_equal(format_of("new"), 4);
+    assert_int_equal(format_of("new"), EARLIER);
     waits_for("new", "pi");
 }
 
@@ -145,13 +146,13 @@ static void test_a_machine_counts_for_30_days(void **state)
     two_in_earlier_format();
     world_clock_ms = 29 * DAY_MS;
     world_merge("desk", "pi");
-    assert_int_equal(format_of("desk"), 4);
+    assert_int_equal(format_of("desk"), EARLIER);
 
     /* Without contact, this replica does not know whether `pi` has been active. */
     world_clock_ms = 31 * DAY_MS;
-    assert_int_equal(format_of("desk"), 4);
+    assert_int_equal(format_of("desk"), EARLIER);
     world_merge("desk", "pi");
-    assert_int_equal(format_of("desk"), 5);
+    assert_int_equal(format_of("desk"), ST_FORMAT_NUMBER);
     world_clock_ms = 0;
 }
 
@@ -173,7 +174,7 @@ static void test_a_replica_follows_a_record(void **state)
     two_in_earlier_format();
     raise_now("desk");
     receive_without_identity("pi", "desk");
-    assert_int_equal(format_of("pi"), 5);
+    assert_int_equal(format_of("pi"), ST_FORMAT_NUMBER);
 }
 
 static void test_a_replica_follows_a_snapshot(void **state)
@@ -186,9 +187,9 @@ static void test_a_replica_follows_a_snapshot(void **state)
     ok(s, strata_archive(s, &all, &(strata_archived){0}));
     strata_close(s);
 
-    world_run("! grep -rq '\"format\":5' desk/.strata/log");
+    world_run("! grep -rq '\"format\":6' desk/.strata/log");
     receive_without_identity("pi", "desk");
-    assert_int_equal(format_of("pi"), 5);
+    assert_int_equal(format_of("pi"), ST_FORMAT_NUMBER);
 }
 
 /* --- the formats 1 to 4 ----------------------------------------------------------------------- */
@@ -218,7 +219,7 @@ static void test_an_old_format_can_be_read_but_not_written_while_a_key_runs(void
     set_port("desk", "1");
     strata *earlier = world_open("desk", "otto");
     strata_op_answer running;
-    strata_op_request request = {.size = sizeof request, .key = "deploy"};
+    strata_op_request request = {.size = sizeof request, .key = "deploy", .term_ms = 60000};
     ok(earlier, strata_op_begin(earlier, &request, &running));
     give_first_format("desk");
 
@@ -263,8 +264,8 @@ static void test_a_kill_or_a_power_failure_at_any_step_loses_nothing(void **stat
         upgrade_desk();
         world_merge("pi", "desk");
         world_merge("desk", "pi");
-        assert_int_equal(format_of("desk"), 5);
-        assert_int_equal(format_of("pi"), 5);
+        assert_int_equal(format_of("desk"), ST_FORMAT_NUMBER);
+        assert_int_equal(format_of("pi"), ST_FORMAT_NUMBER);
         world_same_digest("desk", "pi");
 
         strata *s = world_open("pi", NULL);

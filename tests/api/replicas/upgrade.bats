@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# upgrade.bats - a shared folder goes from the real 0.11.0 to this release, one machine or job at a time.
+# upgrade.bats - a shared folder goes from the real 0.12.0 to this release, one machine or job at a time.
 #
 # The machines are a, b and c, and `deploy` is a job. Each has its own installed program.
 
@@ -50,11 +50,11 @@ format_at() { # the file shows it without a command, which might raise it
 }
 
 has_risen_at() {
-    [ "$(format_at "$1")" = 5 ]
+    [ "$(format_at "$1")" = 6 ]
 }
 
 has_not_risen() {
-    for name; do (($(format_at "$name") <= 4)); done
+    for name; do (($(format_at "$name") == 5)); done
 }
 
 waits_for() { # waits_for AT NAME...
@@ -75,7 +75,7 @@ idle_manager() {
     echo "$TOP/idle"
 }
 
-# All have 0.11.0. Only `a` may have a service.
+# All have 0.12.0. Only `a` may have a service.
 old_workspace() { # old_workspace [with-service]
     find_old
     with_mishaps && unset LD_PRELOAD # it skips the test if it cannot shift the clock
@@ -177,7 +177,7 @@ upgrades_in_order() { # upgrades_in_order NAME NAME NAME
     upgrade b
     waits_for b a deploy
     at b 0 pending
-    has "$output" "a ran 0.11.0 when it was last seen"
+    has "$output" "a ran 0.12.0 when it was last seen"
     has "$output" "deploy has not reported the new version"
     has "$output" "strata format raise"
 
@@ -244,7 +244,7 @@ WAITS='touch "$TOP/began"; until [ -e "$TOP/go" ]; do sleep 0.1; done'
     has_risen_at b
 }
 
-@test "it waits for a command that 0.11.0 runs under a lock, so that its edit follows the lock" {
+@test "it waits for a command that 0.12.0 runs under a lock, so that its edit follows the lock" {
     old_workspace
     "$old" -C a lock build -- sh -c "$WAITS; echo '- under the lock' >>'$TOP/a/notes.md'" 3>&- &
     patiently test -e began
@@ -262,7 +262,7 @@ WAITS='touch "$TOP/began"; until [ -e "$TOP/go" ]; do sleep 0.1; done'
     has_risen_at a
 }
 
-@test "a single machine waits for a worker of 0.11.0, also after its agent has ended the claim" {
+@test "a single machine waits for a worker of 0.12.0, also after its agent has ended the claim" {
     find_old
     manage_services "$STRATA"
     "$old" -C a init
@@ -270,12 +270,12 @@ WAITS='touch "$TOP/began"; until [ -e "$TOP/go" ]; do sleep 0.1; done'
     "$old" -C a work --agent ann --wait 0s -- sh -c "'$STRATA' done \$STRATA_TASK; $WAITS" 3>&- &
     patiently test -e began
     at a 0 status --json
-    json '.data.format == 4'
+    json '.data.format == 5'
 
     touch go
     wait $!
     at a 0 status --json
-    json '.data.format == 5'
+    json '.data.format == 6'
 }
 
 @test "a command that this release runs under a lock goes on while the number rises" {
@@ -292,7 +292,7 @@ WAITS='touch "$TOP/began"; until [ -e "$TOP/go" ]; do sleep 0.1; done'
     at b 0 lock build -- grep "under the lock" "$TOP/b/notes.md"
 }
 
-@test "0.11.0 cannot join a new workspace, and makes no second one" {
+@test "0.12.0 cannot join a new workspace, and makes no second one" {
     find_old
     manage_services "$STRATA"
     PATH=$(idle_manager):$PATH create

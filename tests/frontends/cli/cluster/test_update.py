@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A cluster of the real 0.11.0 is upgraded one machine at a time, and then its format number rises."""
+"""A cluster of the real 0.12.0 is upgraded one machine at a time, and then its format number rises."""
 
 import itertools
 import os
@@ -58,8 +58,7 @@ def update(machine: Machine) -> None:
 
 
 def format_of(machine: Machine) -> int:
-    """0.11.0 does not show it."""
-    return int(machine.ask("status").get("format", 4))
+    return int(machine.ask("status")["format"])
 
 
 def laggards(machine: Machine) -> set[str]:
@@ -158,7 +157,7 @@ class Load:
 def update_under_load(site: Site) -> None:
     a, b, c, laptop = old_cluster(site, "a", "b", "c", "laptop")
     await_members(a, b, c)
-    token = take(b, "from 0.11.0")
+    token = take(b, "from 0.12.0")
     load = Load(site, [a, b, laptop])
     with load.running():
         load.await_progress()
@@ -167,7 +166,7 @@ def update_under_load(site: Site) -> None:
             await_members(a, b, c)
             load.await_progress()
         wait_for("one machine that is behind", lambda: laggards(b) == {"c"})
-        assert all(format_of(machine) == 4 for machine in (a, b, laptop))
+        assert all(format_of(machine) == 5 for machine in (a, b, laptop))
 
         # The power fails in the middle of the last upgrade.
         install(c, site.home / "bin")
@@ -176,9 +175,9 @@ def update_under_load(site: Site) -> None:
         await_members(a, b, c)
         load.await_progress()
 
-    wait_for("the raise", lambda: all(format_of(machine) == 5 for machine in (a, b, c, laptop)))
+    wait_for("the raise", lambda: all(format_of(machine) == 6 for machine in (a, b, c, laptop)))
     load.check(c)
-    assert holders(c)["from 0.11.0"] == "b" and take(c, "later") > token
+    assert holders(c)["from 0.12.0"] == "b" and take(c, "later") > token
 
 
 def a_machine_is_off_until_after_the_raise(site: Site) -> None:
