@@ -28,7 +28,7 @@ check-long:
 	$(MAKE) test-programs
 	./scripts/test.sh $(BUILD) long
 
-# Every check, in hours. It resumes where it has stopped. PARTS: only these; `scripts/check_all.py --help` lists them.
+# Every check. It resumes where it has stopped. PARTS: only these; `scripts/check_all.py --help` lists them.
 check-all:
 	scripts/check_all.py --build $(BUILD) $(PARTS)
 
@@ -47,21 +47,22 @@ judges: all
 	meson test -C $(BUILD) --print-errorlogs --suite clients --logbase testlog-judges $(if $(SMALL),--test-args small)
 
 # Three copies and a cluster, all layers at once, every kind of mishap: looks for what no other test thinks of.
-# It takes an hour, or SECONDS, after 10,000 seeds of the simulator.
-# SMALL: 20 seeds, and one short round of each soak.
+# It takes an hour, or SECONDS, after 10,000 seeds of the simulator. Then each search runs for a sixth of that time.
+# SMALL: 20 seeds, one short round of each soak, and no search.
 soak:
 	./scripts/deps.sh check-long
 	$(MAKE) test-programs
 	$(BUILD)/tests/engine/store/log/test_log_sim $(if $(SMALL),-q -n 20,-n 10000)
 	scripts/soak.sh $(BUILD)/strata $(or $(SECONDS),$(if $(SMALL),20,3600)) $(SEED:%=--seed %)
+	$(if $(SMALL),,STRATA_SEARCH_SECONDS=$$(($(or $(SECONDS),3600) / 6)) ./scripts/test.sh $(BUILD) costly --suite searches)
 
-# See proof/README.md.
+# See proof/README.md. CASES=--changed: only the bounded cases that have not passed on this program.
 proof:
 	./scripts/deps.sh proof
 	./scripts/setup.sh $(BUILD) $(MESON_ARGS)
 	ninja -C $(BUILD) tests/project/proof_histories tests/project/proof_file_histories
 	BUILD=$(BUILD) HISTORIES=100000 proof/check.sh
-	proof/bounded/cases.py
+	proof/bounded/cases.py $(CASES)
 
 screenshots:
 	./scripts/deps.sh check-long
@@ -88,10 +89,10 @@ asan-programs:
 	./scripts/setup.sh $(BUILD)-asan -Doptimization=0 -Dc_args=-g1 -Db_sanitize=address,undefined -Db_lundef=false $(MESON_ARGS)
 	ninja -C $(BUILD)-asan programs
 
-# Any finding fails. It takes minutes, so it is not part of check.
+# Any finding fails. All files take over an hour; FILES selects some, as scripts/tidy.sh says.
 tidy: all
 	./scripts/deps.sh style
-	./scripts/tidy.sh $(BUILD)
+	./scripts/tidy.sh $(BUILD) $(FILES)
 
 # See docs/internals/failure-rates.md. ONLY: replicas, downtime or one-machine. SMALL: each arm once.
 experiment:

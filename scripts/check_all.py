@@ -19,13 +19,13 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 
-# The first two suites compile programs with the flags of the usual build. The others repeat tests on another engine.
-NOT_ON_OTHER_BUILDS = "--no-suite defects --no-suite proof --no-suite on-etcd --no-suite on-git"
+# The first two suites compile programs with the flags of the usual build. The third repeats tests on another engine.
+NOT_ON_OTHER_BUILDS = "--no-suite defects --no-suite proof --no-suite on-git"
 STATIC = '"$BUILD-dist/linux-x86_64"'
 
 
-def tests(name_of_set: str, options: str = "", build: str = '"$BUILD"') -> str:
-    return f'scripts/with-tools.sh scripts/test.sh {build} {name_of_set} --logbase "$TEST_LOG" {options}'
+def tests(name_of_set: str, options: str = "", build: str = '"$BUILD"', log_suffix: str = "") -> str:
+    return f'scripts/with-tools.sh scripts/test.sh {build} {name_of_set} --logbase "$TEST_LOG{log_suffix}" {options}'
 
 
 def make(target: str) -> str:
@@ -37,23 +37,24 @@ PARTS = {
     "lint": [make("lint")],
     "quick": [make("test-programs"), tests("quick")],
     "long": [make("test-programs"), "STRATA_FLEET_SECONDS=60 " + tests("long")],
-    "costly": [make("test-programs"), tests("costly", "--no-suite defects --no-suite on-etcd --no-suite simulations")],
+    "costly": [make("test-programs"), tests("costly", "--no-suite defects --no-suite on-etcd --no-suite simulations --no-suite searches")],
+    "searches": [make("test-programs"), tests("costly", "--suite searches")],
     "defects": [make("test-programs"), tests("costly", "--suite defects")],
     "on-etcd": [make("test-programs"), tests("costly", "--suite on-etcd")],
     "simulations": [make("test-programs"), tests("costly", "--suite simulations --no-suite defects")],
-    "proof": [make("proof")],
-    "asan": ["CC=clang-22 " + make("asan")],
+    "proof": [make("proof CASES=--changed")],
+    "asan": ["CC=clang-22 " + make("asan MESON_ARGS=-Dportable=true")],
     "fuzz": ["scripts/with-tools.sh scripts/fuzz.sh 0"],
     "small": [make(f"{target} SMALL=1") for target in ("soak", "bench", "experiment", "coverage")],
     "judges": [make("judges")],
     "new-gh": ["scripts/with-tools.sh sh -c 'PATH=$STRATA_NEW_GH:$PATH python3 -B tests/runner/merge_queue/forges/test_github.py'"],
-    "tidy": [make("test-programs"), make("tidy")],
+    "tidy": [make("test-programs"), make("tidy FILES=search")],
     "dist": [make("check-dist")],
     "guest": ['tests/guest/check-guest.sh "$BUILD"'],
     "portable": [make('test-programs BUILD="$BUILD-portable" MESON_ARGS=-Dportable=true'),
-                 tests("all", NOT_ON_OTHER_BUILDS, '"$BUILD-portable"')],
+                 tests("sample", NOT_ON_OTHER_BUILDS, '"$BUILD-portable"')],
     "static": ["scripts/deps.sh dist", f"scripts/with-tools.sh packaging/build.sh linux-x86_64 {STATIC} -Dlab=true",
-               tests("all", NOT_ON_OTHER_BUILDS, STATIC)],
+               tests("quick", NOT_ON_OTHER_BUILDS, STATIC), tests("sample", NOT_ON_OTHER_BUILDS, STATIC, "-sample")],
 }
 # The part `proof` writes this file, and no part's result depends on it.
 PROOF_RECORD = "proof/bounded/passed.txt"

@@ -15,7 +15,7 @@ dir=$(realpath "$1")
 shift
 
 long='explore|spin|sim$|soak|^fleet|histories$|million|growth-(work|snapshots)|^year|long-cut|laptop|on-etcd|on-git|experiment'
-long="$long|beside-git-(matrix|histories)-full"
+long="$long|searches"
 other_subject='defects|proof|valgrind|clients|judges|formatters|^page|checker-|install|structure|purity|system-calls'
 
 CC=clang-22 CFLAGS="-fprofile-instr-generate=$dir/profiles/%m%c.profraw -fcoverage-mapping -fprofile-update=atomic

@@ -7,13 +7,14 @@
 #   costly    those that tests/costly.txt names
 #   long      all others, except the real clients of `make judges`
 #   all       the three sets together
+#   sample    a random tenth of `long`; it prints the SEED that repeats the choice
 #
 # If STRATA_TESTS_PASSED names a file, the tests that it lists are left out. That is how check_all.py resumes.
 set -eu
 
 cd "$(dirname "$0")/.."
 build=$(cd "${1:?build directory}" && pwd)
-suite=${2:?quick, long, costly or all}
+suite=${2:?quick, long, costly, all or sample}
 shift 2
 
 # If a meson.build has changed, the list of tests is out of date until this has run.
@@ -31,7 +32,13 @@ quick) names=$(echo "$every_test" | only tests/quick.txt) per_processor=3 ;;
 long) names=$(echo "$every_test" | without tests/quick.txt | without tests/costly.txt) ;;
 costly) names=$(echo "$every_test" | only tests/costly.txt) ;;
 all) names=$every_test ;;
-*) echo "test.sh: the set is quick, long, costly or all, not $suite" >&2 && exit 2 ;;
+sample)
+    seed=${SEED:-$(shuf -i 0-999999 -n 1)}
+    echo "test.sh: SEED=$seed"
+    names=$(echo "$every_test" | without tests/quick.txt | without tests/costly.txt |
+        awk -v seed="$seed" 'BEGIN { srand(seed) } rand() < 0.1')
+    ;;
+*) echo "test.sh: the set is quick, long, costly, all or sample, not $suite" >&2 && exit 2 ;;
 esac
 [ -n "$names" ] || { echo "test.sh: $build has no test of the set $suite" >&2 && exit 1; }
 

@@ -4,6 +4,7 @@
 #
 #   scripts/tidy.sh BUILD_DIR [PATTERN]    only files whose path matches the extended regular expression
 #   scripts/tidy.sh BUILD_DIR changed      for CI: the sources and tests that have changed since the last release
+#   scripts/tidy.sh BUILD_DIR search       the same, and then the analyzer on a sample of those; SEED repeats it
 #
 # The static analyzer takes many times as long as the other checks, so `changed` leaves it out. The selection depends
 # only on the files' content: a later commit cannot take a file with a finding out of it.
@@ -34,7 +35,7 @@ tidy() { # LIST FILES_PER_PROCESS [OPTION]
 }
 
 rm -f "$dir/findings" "$dir/log"
-if [ "$pattern" = changed ]; then
+if [ "$pattern" = changed ] || [ "$pattern" = search ]; then
     changed_files >"$dir/checked"
     scope=" (those changed since the last release, without the static analyzer)"
     # Without the analyzer, starting clang-tidy takes nearly as long as checking a file.
@@ -42,6 +43,15 @@ if [ "$pattern" = changed ]; then
 else
     grep -E "$pattern" "$dir/files" >"$dir/checked"
     tidy "$dir/checked" 1
+fi
+
+if [ "$pattern" = search ]; then
+    sample_size=100
+    seed=${SEED:-$(shuf -i 0-999999 -n 1)}
+    scope=" (those changed since the last release; with the static analyzer, $sample_size of them by SEED=$seed)"
+    awk -v seed="$seed" 'BEGIN { srand(seed) } { print rand(), $0 }' "$dir/checked" | sort | head -n $sample_size |
+        cut -d ' ' -f 2- >"$dir/sample"
+    tidy "$dir/sample" 1
 fi
 
 cat "$dir/findings"

@@ -5,6 +5,9 @@
 #   core_tests    += {'NAME': files('FILE.c')}      cmocka, on the core and a store in memory
 #   library_tests += {'NAME': files('FILE.c')}      cmocka, on the library and support/lib_world.h
 #
+# A random test that is to look for new faults runs under `search`, with `{seed}` among its arguments. It belongs to the
+# suite `searches`, and to costly.txt. support/search.py bounds its time, and prints its seeds.
+#
 # Any other test calls test() itself. `make check` runs those that quick.txt names, and `make check-long` all others
 # except those in costly.txt.
 command_tests = {}
@@ -27,6 +30,9 @@ has_agents = is_variable('agents_sources') # strata-serve with the routes for ag
 # For tests that make thousands of files, and need no real disk.
 memory_dir = run_command('support/memory_dir.sh', check: false).stdout().strip()
 in_memory = memory_dir != '' ? {'TMPDIR': memory_dir} : {}
+
+search = files('support/search.py')
+search_timeout = 3600 # for the long form
 
 sim_sources = files('../sim/sim.c', '../sim/sim_env.c', '../sim/sim_file.c', '../sim/sim_proc.c', '../sim/sim_tree.c')
 program_archive = static_library('program', objects: strata.extract_all_objects(recursive: false))

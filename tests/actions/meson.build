@@ -11,8 +11,8 @@ print_table = executable('print_table', 'print_table.c', include_directories: in
 
 actions_env = cli_env + in_memory
 test('refusals', files('refusals.py'), env: actions_env, depends: [strata, print_table], timeout: 300)
-test('refusals-more', files('refusals.py'), args: ['--seed', '2', '--rounds', '3'], env: actions_env,
-  depends: [strata, print_table], timeout: 900)
+test('refusals-more', search, args: [files('refusals.py'), '--seed', '{seed}'], env: actions_env,
+  depends: [strata, print_table], suite: 'searches', timeout: search_timeout)
 if has_agents
   test('planted-secrets', files('planted_secrets.py'), env: actions_env, depends: [programs, print_table], timeout: 600)
   test('same-stories', files('same_stories.py'), env: actions_env, depends: [programs, print_table], timeout: 600)

@@ -1,13 +1,15 @@
 #!/usr/bin/env python3
-"""every_call.py STRATA FAILING_MALLOC [CASE...] - each system call and each allocation of a command fails once.
+"""every_call.py [--sample SEED] STRATA FAILING_MALLOC [CASE...] - each system call and each allocation of a command fails once.
 
 A run without a fault gives the right answer, and the state before and after. Each trial starts from the same
 workspace, with a view and a tracked file. strace lets the call fail, so SQLite's calls count too. judge() has
 the rules. The faults hit the command's own process, not those that it starts.
 
-Without CASE, all commands run.
+Without CASE, all commands run. With --sample, the seed chooses one of them, and one of each ten of its faults.
 """
+import argparse
 import os
+import random
 import re
 import shlex
 import subprocess
@@ -26,6 +28,7 @@ class Case(NamedTuple):
     set_up: tuple[str, ...] = ()  # after SET_UP
 
 
+SAMPLE_STEP = 10
 EFFECT = "-- sh -c 'echo ran >>effects; echo paid'"
 CASES = {
     "get": Case("fact get api port"),
@@ -184,16 +187,16 @@ def judge(w: Workspace, answer: Answer) -> None:
     w.must("fact set api later yes")
 
 
-def failed_calls(w: Workspace) -> Iterator[tuple[str, Answer]]:
+def failed_calls(w: Workspace, numbers: range) -> Iterator[tuple[str, Answer]]:
     trace = Path("../trace")
     w.reset()
     w.run(w.case.command, "strace", "-yo", str(trace))
     counts: Counter[str] = Counter()
     in_main = False  # it begins by opening /dev/null; the calls before are the loader's
-    for line, call in re.findall(r"^((\w+)\(.*)", trace.read_text(), re.M):
+    for number, (line, call) in enumerate(re.findall(r"^((\w+)\(.*)", trace.read_text(), re.M), start=1):
         counts[call] += 1
         in_main = in_main or '"/dev/null"' in line
-        if not in_main or INFALLIBLE.fullmatch(call) or RELEASES.match(line):
+        if number not in numbers or not in_main or INFALLIBLE.fullmatch(call) or RELEASES.match(line):
             continue
         w.reset()
         answer = w.run(w.case.command, "strace", "-yo", str(trace), f"--trace={call}",
@@ -203,9 +206,9 @@ def failed_calls(w: Workspace) -> Iterator[tuple[str, Answer]]:
             yield f"{call} {counts[call]}: {hit[0]}", answer
 
 
-def failed_allocations(w: Workspace, library: str) -> Iterator[tuple[str, Answer]]:
+def failed_allocations(w: Workspace, library: str, numbers: range) -> Iterator[tuple[str, Answer]]:
     mark = Path("../mark").resolve()
-    for n in range(1, sys.maxsize):
+    for n in numbers:
         w.reset()
         answer = w.run(w.case.command, LD_PRELOAD=library, FAIL_ALLOCATION=str(n), FAIL_MARK=str(mark))
         if not mark.exists():
@@ -231,16 +234,29 @@ def count_findings(name: str, w: Workspace, trials: Iterator[tuple[str, Answer]]
 
 
 def main() -> int:
-    strata, library = (os.path.abspath(path) for path in sys.argv[1:3])
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--sample", type=int, metavar="SEED")
+    parser.add_argument("strata", type=os.path.abspath)
+    parser.add_argument("library", type=os.path.abspath)
+    parser.add_argument("cases", nargs="*", default=list(CASES))
+    options = parser.parse_args()
+
+    strata, library, names = options.strata, options.library, options.cases
+    numbers = range(1, sys.maxsize)
+    if options.sample is not None:
+        dice = random.Random(options.sample)
+        names = [dice.choice(names)]
+        numbers = numbers[dice.randrange(SAMPLE_STEP)::SAMPLE_STEP]
+
     findings = 0
-    for name in sys.argv[3:] or CASES:
+    for name in names:
         with tempfile.TemporaryDirectory(dir="/dev/shm" if os.access("/dev/shm", os.W_OK) else None) as top:
             os.mkdir(f"{top}/box")
             os.mkdir(f"{top}/work")
             os.chdir(f"{top}/work")
             w = Workspace(strata, CASES[name])
-            findings += count_findings(f"{name}, calls", w, failed_calls(w))
-            findings += count_findings(f"{name}, allocations", w, failed_allocations(w, library))
+            findings += count_findings(f"{name}, calls", w, failed_calls(w, numbers))
+            findings += count_findings(f"{name}, allocations", w, failed_allocations(w, library, numbers))
     return int(findings > 0)
 
 

@@ -34,7 +34,8 @@ foreach name : has_cluster ? ['on_one_machine', 'on_a_cluster'] : ['on_one_machi
 endforeach
 
 test('land-several-storm', files('several_storm.py'), args: [strata, '--every', '9'], depends: strata, timeout: 900)
-test('land-several-storm-full', files('several_storm.py'), args: [strata, '--seed', '1'], depends: strata, timeout: 3600)
+test('land-several-storm-search', search, args: [files('several_storm.py'), strata, '--every', '9', '--seed', '{seed}'],
+  depends: strata, suite: 'searches', timeout: search_timeout)
 
 foreach name : ['test_guard_patterns', 'test_land_ahead', 'test_land_queue', 'test_land_steps', 'test_landing_events']
   test(name, executable(name, name + '.c', include_directories: test_inc,

@@ -6,6 +6,7 @@ A world cannot be copied from a template, because Strata takes a copied state fo
 import argparse
 import json
 import os
+import random
 import re
 import shlex
 import shutil
@@ -16,6 +17,9 @@ import textwrap
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
+from typing import TypeVar
+
+Case = TypeVar("Case")
 
 SKIPPED = 77  # the exit code, for Meson
 COMMAND_SECONDS_MAX = 120
@@ -52,6 +56,7 @@ def new_parser(description: str, extensions: dict[str, str]) -> argparse.Argumen
     add("--new-git", action="store_true", help="use the Git in the directory $STRATA_NEW_GIT")
     add("--ref-format", choices=["files", "reftable"], default="files", help="reftable implies --new-git")
     add("--no-reflog", action="store_true", help="turn Git's reflog off")
+    add("--one", action="store_true", help="play only one of the cases, which the seed chooses")
     add("--show", action="store_true", help="print each step with its output; STRATA_TRACE is passed on")
     add("--keep", action="store_true", help="keep each directory; to work in one, source its file `env`")
     return parser
@@ -62,14 +67,18 @@ def read_options(parser: argparse.ArgumentParser, extensions: dict[str, str]) ->
     if "STRATA" not in os.environ:
         parser.error("set STRATA to the path of the program")
 
-    chosen = extensions if "all" in options.extensions else options.extensions
-    options.extensions = set(chosen) - set(options.without)
+    wanted = extensions if "all" in options.extensions else options.extensions
+    options.extensions = set(wanted) - set(options.without)
     if options.ref_format == "reftable":
         options.new_git = True
     if options.new_git and not os.environ.get("STRATA_NEW_GIT"):
         print("skipped: set STRATA_NEW_GIT to a directory with a current Git")
         sys.exit(SKIPPED)
     return options
+
+
+def chosen(cases: list[Case], options: argparse.Namespace) -> list[Case]:
+    return [random.Random(options.seed).choice(cases)] if options.one else cases
 
 
 def environment(top: Path, options: argparse.Namespace) -> dict[str, str]:

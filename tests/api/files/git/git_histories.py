@@ -26,7 +26,7 @@ import sys
 import time
 from collections import Counter
 
-from folder_world import COMMIT, QUEUE, World, new_parser, new_world, read_options, report
+from folder_world import COMMIT, QUEUE, World, chosen, new_parser, new_world, read_options, report
 
 HABITS = ["none", "one", "rebase", "merge", "web"]
 ERRANDS = "errands.md"
@@ -330,7 +330,7 @@ def main() -> None:
     options = read_options(parser, EXTENSIONS)
 
     exit_code = 0
-    for habit in options.habits:
+    for habit in chosen(options.habits, options):
         kinds: Counter[str] = Counter()
         wrong_count = 0
         for seed in range(options.seed, options.seed + options.count):

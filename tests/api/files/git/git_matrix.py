@@ -15,7 +15,7 @@ import argparse
 import sys
 import time
 
-from folder_world import COMMIT, QUEUE, World, names, new_parser, new_world, read_options, report
+from folder_world import COMMIT, QUEUE, World, chosen, names, new_parser, new_world, read_options, report
 
 EVERYDAY = {
     "status": "git status",
@@ -252,9 +252,10 @@ def main() -> None:
     parser.add_argument("--commands", nargs="+", choices=COMMANDS, default=COMMANDS, metavar="NAME",
                         help="only these of: %(choices)s")
     parser.add_argument("--append", nargs="+", choices=APPENDS, default=APPENDS, help="only these cases")
+    parser.add_argument("--seed", type=int, default=0, help="for --one")
     options = read_options(parser, EXTENSIONS)
 
-    cases = [(name, append) for name in options.commands for append in options.append]
+    cases = chosen([(name, append) for name in options.commands for append in options.append], options)
     wrong_count = 0
     for name, append in cases:
         faults = play(options, name, append)

@@ -29,7 +29,7 @@ import random
 import shlex
 import sys
 
-from folder_world import COMMIT, QUEUE, World, names, new_parser, new_world, read_options, report
+from folder_world import COMMIT, QUEUE, World, chosen, names, new_parser, new_world, read_options, report
 
 GUARDS = ["sync", "lock"]
 SCRIPTS = {
@@ -190,7 +190,7 @@ def read_arguments() -> argparse.Namespace:
 def main() -> None:
     options = read_arguments()
     seeds = range(options.seed, options.seed + options.count)
-    histories = list(itertools.product(options.guards, options.habits, seeds))
+    histories = chosen(list(itertools.product(options.guards, options.habits, seeds)), options)
 
     wrong_count = 0
     for guard, habit, seed in histories:

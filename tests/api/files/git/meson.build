@@ -13,45 +13,46 @@ command_tests += {'git-queue-commits': files('queue_commits.bats')}
 
 reftable = ' --ref-format reftable'
 
-# The names with `full` are in costly.txt.
+# The names with `search` are in costly.txt.
 git_matrices = {
   'quick': '--append after --commands commit-rebase pull-named stash-paths checkout restore clean',
   'extended': '--append before --commands commit-merge stash-pull-pop stash --with all --without job services',
   'job': '--append before --commands commit-rebase reset --with job',
   'reftable': '--append after --commands commit-merge stash' + reftable,
-  'full': '',
-  'full-new-git': '--new-git',
-  'full-reftable': reftable,
-  'full-extended': '--with all --without job services',
-  'full-job': '--with job web',
-  'full-services': '--with services',
+  'search': '--one',
+  'search-new-git': '--one --new-git',
+  'search-reftable': '--one' + reftable,
+  'search-extended': '--one --with all --without job services',
+  'search-job': '--one --with job web',
+  'search-services': '--one --with services',
 }
 git_histories = {
   'quick': '--habits rebase merge web --count 2',
   'extended': '--habits merge web --with all --without services',
   'reftable': '--habits rebase web --seed 2 --with all-pull named-pull' + reftable,
-  'full': '--count 100',
-  'full-extended': '--seed 100 --count 20 --with all --without services recurring',
-  'full-reftable': '--seed 200 --count 10 --with all --without services recurring' + reftable,
-  'full-services': '--seed 300 --count 5 --with all --without recurring',
-  # Known faults of the habit `web`: seed 1 can end in a needless conflict, and with all extensions, seed 100 in a note.
-  'full-recurring': '--habits rebase merge web --seed 2 --count 3 --with recurring third all-pull job',
+  'search': '--one',
+  'search-extended': '--one --with all --without services recurring',
+  'search-reftable': '--one --with all --without services recurring' + reftable,
+  'search-services': '--one --with all --without recurring',
+  'search-recurring': '--one --habits rebase merge --with recurring third all-pull job',
+  # The habit `web` has known faults with errands: seed 1 can end in a needless conflict, and with all extensions, seed 100 in a note.
+  'recurring-web': '--habits web --seed 2 --count 3 --with recurring third all-pull job',
 }
 git_turns = {
   'quick': '--habits mixed --with third queue',
   'undoing': '--guards sync --habits reset stash',
   'own-hooks': '--guards sync --habits mixed --own-hooks' + reftable,
-  'full': '--habits mixed --count 100',
-  'full-habits': '--habits none after before reset stash --count 30',
-  'full-own-hooks': '--seed 100 --count 10 --own-hooks --new-git',
-  'full-reftable': '--seed 200 --count 10' + reftable,
-  'full-extended': '--habits mixed --seed 300 --count 20 --with third queue',
-  'full-services': '--habits mixed --seed 400 --count 5 --with all',
+  'search': '--one --habits mixed',
+  'search-habits': '--one --habits none after before reset stash',
+  'search-own-hooks': '--one --own-hooks --new-git',
+  'search-reftable': '--one' + reftable,
+  'search-extended': '--one --habits mixed --with third queue',
+  'search-services': '--one --habits mixed --with all',
 }
 git_backups = {
   'quick': '',
-  'full': '--rounds 500',
-  'full-new-git': '--seed 1 --rounds 500 --new-git',
+  'search': '--rounds 25',
+  'search-new-git': '--rounds 25 --new-git',
 }
 
 scripts = {
@@ -62,8 +63,13 @@ scripts = {
 }
 foreach script, variants : scripts
   foreach name, options : variants
-    test('beside-' + fs.stem(script).replace('_', '-') + '-' + name, files(script), args: options.split(),
-      env: cli_env + in_memory, depends: strata, timeout: name.startswith('full') ? 10800 : 900)
+    test_name = 'beside-' + fs.stem(script).replace('_', '-') + '-' + name
+    if name.startswith('search')
+      test(test_name, search, args: [files(script), options.split(), '--seed', '{seed}'], env: cli_env + in_memory,
+        depends: strata, suite: 'searches', timeout: search_timeout)
+    else
+      test(test_name, files(script), args: options.split(), env: cli_env + in_memory, depends: strata, timeout: 900)
+    endif
   endforeach
 endforeach
 

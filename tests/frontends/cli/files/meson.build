@@ -27,14 +27,14 @@ command_tests += {'removals': files('removals.bats')}
 command_tests += {'saves': files('saves.bats')}
 command_tests += {'project-rules': files('project_rules.bats')}
 command_tests += {'preview-property': files('preview_property.bats')}
-test('preview-property-long', bats, args: files('preview_property.bats'),
-  env: cli_env + in_memory + {'SEEDS': '4 40'}, depends: programs, timeout: 3600)
+test('preview-property-search', search, args: ['env', 'SEED={seed}', bats.full_path(), files('preview_property.bats')],
+  env: cli_env + in_memory, depends: programs, suite: 'searches', timeout: search_timeout)
 command_tests += {'share': files('share.bats')}
 command_tests += {'share-advice': files('share_advice.bats')}
 command_tests += {'share-clients': files('share_clients.bats')}
 command_tests += {'share-clients-kills': files('share_clients_kills.bats')}
-test('share-clients-all-kills', bats, args: files('share_clients_kills.bats'),
-  env: cli_env + in_memory + {'KILL_EVERYWHERE': '1'}, depends: [programs, strata_mortal], timeout: 7200)
+test('share-clients-kills-search', search, args: ['env', 'KILL_SEED={seed}', bats.full_path(), files('share_clients_kills.bats')],
+  env: cli_env + in_memory, depends: [programs, strata_mortal], suite: 'searches', timeout: search_timeout)
 command_tests += {'share-commits': files('share_commits.bats')}
 command_tests += {'share-mishaps': files('share_mishaps.bats')}
 command_tests += {'share-service': files('share_service.bats')}
@@ -52,7 +52,8 @@ command_tests += {'edit-then-pull': files('edit_then_pull.bats')}
 command_tests += {'pull-then-edit': files('pull_then_edit.bats')}
 command_tests += {'whole-directory': files('whole_directory.bats')}
 
-test('adopt-random-edits', files('random_edits.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
+test('adopt-random-edits', search, args: [files('random_edits.py'), '{seed}'], env: cli_env + in_memory, depends: strata,
+  suite: 'searches', timeout: search_timeout)
 test('commits', files('commits.py'), env: cli_env, depends: strata, timeout: 300)
 test('queue-pulls', files('queue_pulls.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
 # The successive versions of a real QUEUE.md as direct edits: of the task view, of a generic list.
@@ -68,18 +69,17 @@ test('merge-properties', files('merge_properties.py'), env: cli_env + in_memory,
 tests_in_memory += ['accidents', 'merges']
 command_tests += {'file-versions': files('versions.bats')}
 tests_in_memory += ['file-versions']
-test('version-properties-drops', files('version_properties.py'), args: ['--drops'], env: cli_env + in_memory,
-  depends: [strata, strata_mortal], timeout: 600)
-test('version-properties-remote', files('version_properties.py'), args: ['--drops', '--remote', '--seeds', '4'],
-  env: cli_env + in_memory, depends: [strata, strata_mortal], timeout: 600)
-test('version-properties-recurring', files('version_properties.py'), args: ['--recurring'], env: cli_env + in_memory,
-  depends: [strata, strata_mortal], timeout: 600)
+foreach name, options : {'drops': ['--drops'], 'remote': ['--drops', '--remote'], 'recurring': ['--recurring']}
+  test('version-properties-' + name, search, args: [files('version_properties.py'), options, '--first', '{seed}', '--seeds', '1'],
+    env: cli_env + in_memory, depends: [strata, strata_mortal], suite: 'searches', timeout: search_timeout)
+endforeach
 test('version-properties', files('version_properties.py'), env: cli_env + in_memory, depends: [strata, strata_mortal],
   timeout: 600)
 command_tests += {'project-memory': files('project_memory.bats')}
 tests_in_memory += ['project-memory']
-test('project-memory-kills', bats, args: ['-f', 'killed', files('project_memory.bats')],
-  env: cli_env + in_memory + {'KILL_EVERYWHERE': '1'}, depends: [strata, strata_mortal], timeout: 900)
+test('project-memory-kills-search', search,
+  args: ['env', 'KILL_SEED={seed}', bats.full_path(), '-f', 'killed', files('project_memory.bats')],
+  env: cli_env + in_memory, depends: [strata, strata_mortal], suite: 'searches', timeout: search_timeout)
 command_tests += {'claude-imports': files('claude_imports.bats')}
 command_tests += {'skill-links': files('skill_links.bats')}
 command_tests += {'commit-guard': files('commit_guard.bats')}

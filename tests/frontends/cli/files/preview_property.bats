@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # preview_property.bats - for random homes, ignore lines and options, the remote gets what the preview of
-# `share --clients` has said. Each file has a mark of its own. SEEDS="FIRST LAST" chooses the homes.
+# `share --clients` has said. Each file has a mark of its own. SEED chooses the first of three rounds.
 # shellcheck disable=SC2154,SC2088
 
 load ../../../support/helpers
@@ -132,8 +132,8 @@ try_home() { # try_home MACHINE
 
 @test "the preview comes true, on a first and a joining machine, and for a later project" {
     local -A counts
-    read -r first last <<<"${SEEDS:-1 3}"
-    for ((seed = first; seed <= last; seed++)); do
+    local first=${SEED:-1}
+    for ((seed = first; seed < first + 3; seed++)); do
         RANDOM=$seed HUB=$TOP/hub$seed
         git init -q --bare --template= "$HUB"
         try_home "first$seed"

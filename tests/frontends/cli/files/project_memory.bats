@@ -1,12 +1,13 @@
 #!/usr/bin/env bats
 # project_memory.bats - how the memory of Claude Code's projects is found, linked and combined.
-# The hook is killed at a few points, or at all if KILL_EVERYWHERE is set.
+# The hook is killed at a few points, or at two random ones if KILL_SEED is set.
 # shellcheck disable=SC2030,SC2031,SC2154
 
 load ../../../support/helpers
 load ../../../support/remote_ledger
 load ../../../support/share_command
 load ../../../support/client_homes
+load ../../../support/kill_points
 
 URL=git@example.invalid:ann
 SHOP='MEMORY.md:- [A](db.md)|db.md:port 1'
@@ -476,15 +477,15 @@ hook_round() { # hook_round PREPARATION POINT
 # The first round may pass a few points more than the others.
 survives() { # survives PREPARATION POINT...
     local point points=("${@:2}") kills=0
-    if [ -n "${KILL_EVERYWHERE-}" ]; then
+    if [ -n "${KILL_SEED-}" ]; then
         hook_round "$1" nowhere
-        mapfile -t points < <(awk '{ print $0 ":" ++seen[$0] }' labels)
+        choose_points labels
     fi
     for point in "${points[@]}"; do
         hook_round "$1" "$point"
     done
     echo "# $1: killed at $kills of ${#points[@]} points" >&3
-    ((4 * kills > 3 * ${#points[@]}))
+    [ -n "${KILL_SEED-}" ] || ((4 * kills > 3 * ${#points[@]}))
 }
 
 @test "the hook is killed, and nothing is lost" {

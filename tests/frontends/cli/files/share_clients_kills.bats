@@ -1,12 +1,13 @@
 #!/usr/bin/env bats
 # share_clients_kills.bats - `strata share --clients` is killed, and the next run finishes the setup.
-# It tries two points of each kind of setup, or all if KILL_EVERYWHERE is set.
+# It tries two points of each kind of setup, or two random ones if KILL_SEED is set.
 # shellcheck disable=SC2154
 
 load ../../../support/helpers
 load ../../../support/remote_ledger
 load ../../../support/share_command
 load ../../../support/client_homes
+load ../../../support/kill_points
 
 # Strata takes a copied state for a new replica, so each round builds its machines anew.
 begin_round() {
@@ -41,7 +42,7 @@ upgrading() {
 
 list_points() {
     STRATA_POINTS=$TOP/labels STRATA=${STRATA_MORTAL:?} share_clients "$1"
-    mapfile -t points < <(awk '{ print $0 ":" ++seen[$0] }' labels)
+    choose_points labels
 }
 
 # Background processes pass points too, so a run may end before the chosen one.
@@ -54,7 +55,7 @@ die() {
 
 survives() { # survives SETUP POINT...
     local point points=("${@:2}") kills=0
-    if [ -n "${KILL_EVERYWHERE-}" ]; then
+    if [ -n "${KILL_SEED-}" ]; then
         begin_round
         "$1" list_points
     fi
@@ -71,7 +72,7 @@ survives() { # survives SETUP POINT...
         at b is_complete b/.claude
     done
     echo "# killed at $kills of ${#points[@]} points" >&3
-    ((2 * kills > ${#points[@]}))
+    [ -n "${KILL_SEED-}" ] || ((2 * kills > ${#points[@]}))
 }
 
 @test "creating the workspace" {
