@@ -338,6 +338,8 @@ static int take_manifests(struct round *r)
     }
 
     r->has_old_format = has_manifest && format == 0;
+    if (r->has_old_format && st_log_is_ephemeral(&s->log))
+        return st_format_refuse_job(s);
     if (!st_format_is_written(format)) /* a later one stops this release at its first record */
         return STRATA_OK;
     return st_lib_log_code(s, st_log_raise_format(&s->log, format));

@@ -64,7 +64,7 @@ static bool refuses_old_format(strata *s, struct st_fault *refusal)
         st_buf_add_text(&work, "a worker of an earlier release is running");
     }
 
-    st_fail(refusal, ST_CONFLICT, "the workspace must rise to format %d before a write, but %.*s",
+    st_fail(refusal, ST_READ_ONLY, "the workspace must rise to format %d before a write, but %.*s",
             ST_FORMAT_OLDEST_WRITTEN, (int)work.n, work.p);
     st_hint(refusal, "nothing was changed; try again when that has ended");
     return true;
@@ -99,14 +99,15 @@ void st_format_leave_old(strata *s)
     }
 }
 
+int st_format_refuse_job(strata *s)
+{
+    st_lib_fail(s, ST_DENIED, "the workspace has an old format, which a job does not raise");
+    return st_lib_hint(s, "nothing was changed; upgrade Strata on one of the workspace's machines, "
+                          "and run `strata sync` there");
+}
+
 int st_format_check_old_remote(strata *s)
 {
-    if (st_log_is_ephemeral(&s->log)) {
-        st_lib_fail(s, ST_DENIED, "the workspace has an old format, which a job does not raise");
-        return st_lib_hint(s, "nothing was changed; upgrade Strata on one of the workspace's "
-                              "machines, and run `strata sync` there");
-    }
-
     struct st_fault refusal = {0};
     return refuses_old_format(s, &refusal) ? st_lib_fault(s, &refusal) : STRATA_OK;
 }

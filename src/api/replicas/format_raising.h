@@ -14,6 +14,8 @@
 void st_format_leave_old(strata *s);
 /* Before a sync sends anything to a remote that has one of those formats, since that raises it for all machines. */
 [[nodiscard]] int st_format_check_old_remote(strata *s);
+/* A job with a new version would shut out all machines, so it gets this error from such a remote. */
+int st_format_refuse_job(strata *s);
 
 /* When a workspace is opened. It acts only if this replica has never had contact with another. */
 void st_format_review_if_alone(strata *s);

@@ -226,10 +226,10 @@ static void test_an_old_format_can_be_read_but_not_written_while_a_key_runs(void
     strata *s = world_open("desk", "ann");
     world_shows(s, "api", "port", "1");
     strata_op op = {STRATA_SET, "api", "port", "2", .value_size = STRATA_NUL};
-    expect_code(s, strata_write(s, &op, 1, 0, NULL, NULL), STRATA_CONFLICT);
+    expect_code(s, strata_write(s, &op, 1, 0, NULL, NULL), STRATA_READ_ONLY);
     assert_non_null(strstr(strata_last_error(s)->message, "the key deploy is running"));
     request.key = "other";
-    expect_code(s, strata_op_begin(s, &request, &(strata_op_answer){0}), STRATA_CONFLICT);
+    expect_code(s, strata_op_begin(s, &request, &(strata_op_answer){0}), STRATA_READ_ONLY);
     assert_int_equal(st_format_number(s), 4);
     strata_close(s);
 

@@ -86,6 +86,7 @@ share_folder() {
     put motto.md '# Motto' '' 'We sell fruit.'
     put config.json '{' '  "colour": "green"' '}'
     put deploy.md '# Deploy' '' 'Log in first.'
+    [ "$minor" -lt 12 ] || put diary.md '# Diary' '' '- The dentist is on Monday.' '- The plants need water.'
     put unsent.md '- shared'
     put unrecorded.md '- shared'
     put old-name.md '# Suppliers' '' 'The orchard delivers on Fridays.'
@@ -159,6 +160,20 @@ edit_concurrently() {
     sync_folder
 }
 
+# An editor saves the same outdated text twice, so the other machine's line leaves the file, and is offered back.
+save_outdated_text() {
+    on folder/laptop
+    local buffer
+    buffer=$(cat diary.md && echo '- Ann takes the train.')
+    echo '- The backup of the photos failed twice.' >>"$top/folder/pi/work/diary.md"
+    sync_all folder/{pi,laptop}/work
+    for _ in 1 2; do
+        echo "$buffer" >diary.md
+        strata sync
+    done
+    sync_folder
+}
+
 task_named() { # task_named TITLE: its number
     strata list --all --json | jq -er --arg title "$1" '.data[] | select(.title == $title) | .seq'
 }
@@ -167,6 +182,7 @@ use_ledger() {
     on folder/laptop
     strata once --key invoice-1 --agent ann -- sh -c 'echo invoice-1 >>"$HOME/../effects"; echo sent 1'
     strata once --key broken --agent ann -- sh -c 'echo broken >>"$HOME/../effects"; exit 9' || [ $? = 9 ]
+    [ "$minor" -lt 12 ] || strata once --key report --agent ann -- sh -c 'echo report >>"$HOME/../effects"; seq 40000' >/dev/null
     operator budget set ads 100 EUR
     strata spend ads 30 --key ad-1 --agent ann -- sh -c 'echo ad-1 >>"$HOME/../effects"'
     strata claim "$(task_named 'Order crates')" --agent ann
@@ -311,12 +327,43 @@ run_plan() {
     done
 }
 
+# --- several: a folder with two repositories after a run
+
+# Task 1 lands in both. Task 2 fails with a commit in one of them, and uncommitted work in the other.
+run_in_several() {
+    on several/desk
+    local repository
+    for repository in lib api; do
+        git init -q "$repository"
+        put "$repository/version" 1
+        git -C "$repository" add -A
+        git -C "$repository" commit -qm Begin
+    done
+
+    operator init --name desk --yes
+    operator rules --land lib:main,api:main --check 'cmp lib/version api/version' --attempts 1
+    strata add 'Use version 2'
+    strata add 'Use version 3' --after 1
+    put ~/agent 'case $STRATA_TASK in' '1) echo 2 | tee lib/version >api/version ;;' \
+        '2) echo 3 >lib/version; git -C lib commit -qam "Version 3"; echo draft >api/draft; exit 1 ;;' 'esac'
+    strata run -- sh ~/agent || [ $? = 1 ]
+
+    ask rules
+    ask list --all
+    ask pending
+    ask report
+    ask show 1
+    ask show 2
+}
+
 # --- the archive
 
 [ "$minor" -lt 10 ] || share_homes
 run_plan
+[ "$minor" -lt 12 ] || run_in_several
 share_folder
 edit_concurrently
+[ "$minor" -lt 12 ] || save_outdated_text
 use_ledger
 leave_work_open
 

@@ -113,6 +113,12 @@ class Folder:
     def ask(self, *arguments):
         return json.loads(self.strata(*arguments, "--json"))["data"]
 
+    def refusal(self, *arguments):
+        done = subprocess.run(["strata", "--json", *arguments], cwd=self.path, env={**os.environ, "HOME": str(self.home)},
+                              capture_output=True, text=True, check=False)
+        assert done.returncode != 0, f"`strata {shlex.join(arguments)}` has succeeded in {self.name}"
+        return json.loads(done.stdout or done.stderr)["error"]["code"]
+
     def read(self, name):
         return (self.path / name).read_text(encoding="utf-8")
 
@@ -172,9 +178,9 @@ def is_healthy(*folders):
 CASES = {}
 
 
-def case(since=7):
+def case(since=7, until=MINOR):
     def add(function):
-        if MINOR >= since:
+        if since <= MINOR <= until:
             CASES[function.__name__] = function
     return add
 
@@ -215,6 +221,9 @@ def used_keys_do_not_run(folder):
         same(folder.strata("once", "--key", f"invoice-{number}", "--", "sh", "-c", command), f"sent {number}\n")
     folder.strata("once", "--key", "broken", "--", "sh", "-c", 'echo broken >>"$HOME/../effects"; exit 9', status=9)
     folder.strata("spend", "ads", "30", "--key", "ad-1", "--", "sh", "-c", 'echo ad-1 >>"$HOME/../effects"')
+    if MINOR >= 12:
+        report = folder.strata("once", "--key", "report", "--", "sh", "-c", 'echo report >>"$HOME/../effects"; seq 40000')
+        assert report == "".join(f"{number}\n" for number in range(1, 40001))
     folder.strata("op", "begin", "--key", "transfer", status=7)
     same((TOP / "folder/effects").read_text(), effects)
 
@@ -263,6 +272,12 @@ def work_goes_on_in_the_folder():
         laptop.strata("resolve", removal["id"], "--restore")
     else:
         laptop.strata("revert", "recipes/", "--deleted", "--to", "1d")
+    if MINOR >= 12:
+        assert "photos" not in files["diary.md"]
+        laptop.strata("track", "--merge", "diary.md")
+        restored = [*files["diary.md"].splitlines(), "- The backup of the photos failed twice."]
+        files["diary.md"] = laptop.read("diary.md")
+        same(sorted(files["diary.md"].splitlines()), sorted(restored))
     sync(laptop, pi, laptop)
 
     files["notes.md"] = files["notes.md"].replace("at eight", "at seven") + "Eve works on Fridays.\n"
@@ -317,6 +332,39 @@ def folder_opens_after_a_year():
     same(settled_files(laptop), files)
     same(settled_files(pi), files)
     used_keys_do_not_run(pi)
+
+
+def format_of(folder):
+    return folder.ask("status")["format"]
+
+
+@case(until=11)
+def old_format_waits_for_a_holder_unless_it_is_absent():
+    Clock.set_age(60)
+    laptop.answers_as_before("blame")
+    for write in (["fact", "set", "shop", "open", "yes"], ["sync"]):
+        same(laptop.refusal(*write), "read_only")
+    same(laptop.refusal("once", "--key", "new", "--", "touch", "ran"), "read_only")
+    same(format_of(laptop), 4)
+    assert "ran" not in laptop.files()
+
+    Clock.set_age(HOUR)
+    assert format_of(laptop) >= 5
+    open_edits_travel_once()
+
+
+@case(since=11, until=11)
+def job_does_not_raise_an_old_format():
+    job = Folder("folder/job/work")
+    job.path.mkdir(parents=True)
+    job.run("git", "clone", "-q", str(TOP / "folder/hub"), ".")
+    same(job.refusal("init", "--ephemeral"), "denied")
+    job.refusal("once", "--key", "new", "--", "touch", "ran")
+    assert "ran" not in job.files()
+
+    sync(laptop)
+    job.strata("init", "--ephemeral")
+    used_keys_do_not_run(job)
 
 
 # --- the clients' homes
@@ -403,6 +451,19 @@ def rule_with_via_opens_a_pull_request():
     desk.strata("run", "--channel", "reviewed", "--", "sh", "-c", "echo refunds >refunds", status=1)
     assert "Refunds" in desk.read("../requests")
     same(on_hub("rev-parse", "main"), main)
+
+
+@case(since=12)
+def unfinished_task_in_several_repositories_lands():
+    top = Folder("several/desk/work")
+    top.answers_as_before()
+    is_healthy(top)
+
+    top.operator("reopen", "2")
+    top.strata("run", "--", "sh", "-c", "cp lib/version api/version")
+    same(top.ask("show", "2")["state"], "done")
+    for repository, name, text in [("lib", "version", "3\n"), ("api", "version", "3\n"), ("api", "draft", "draft\n")]:
+        same(top.run("git", "-C", repository, "show", f"main:{name}"), text)
 
 
 # --- running the cases
