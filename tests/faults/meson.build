@@ -6,4 +6,6 @@ if linking != 'static' and get_option('b_sanitize') == 'none'
     suite: 'searches', timeout: search_timeout)
 endif
 
+command_tests += {'failed-steps': files('failed_steps.bats')}
+
 test('valgrind', files('valgrind.sh'), env: cli_env, depends: strata, timeout: 600)

@@ -42,8 +42,9 @@ enum st_code st_followed_links_begin(const char *root, const struct st_followed_
 void st_followed_links_each(const char *root,
                             void (*visit)(void *arg, const struct st_followed_link *link),
                             void *arg);
-/* Removes the links and their list, but no target. Untrack first, or the files will count as deleted. */
-void st_followed_links_remove(const char *root);
+/* Removes the links and their list, but no target. Untrack first, or the files will count as deleted.
+ * False: a link stays, and so does the list. */
+[[nodiscard]] bool st_followed_links_remove(const char *root);
 
 /* The start of the path that has the form of a link's name. Empty: there is none. */
 struct st_str st_link_name_within(const char *path);

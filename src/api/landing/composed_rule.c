@@ -7,6 +7,7 @@
 #include "api/landing/landing_rule_parts.h"
 #include "base/git/git_layout.h"
 
+#include <errno.h>
 #include <stdio.h>
 
 /* A sandboxed agent can write to the workspace's state. Git runs commands that its configuration names, so the
@@ -225,8 +226,9 @@ int st_composed_follow_rule(strata *s)
     if (code != STRATA_OK)
         return code;
     if (members.count == 0) {
-        (void)st_file_remove(st_path_in(root.text, ".git/" ST_COMPOSED_FILE).text);
-        return STRATA_OK;
+        struct st_pathname file = st_path_in(root.text, ".git/" ST_COMPOSED_FILE);
+        bool is_gone = !st_exists(file.text) || st_file_remove(file.text);
+        return is_gone ? STRATA_OK : st_lib_fail_system(s, -errno, "remove", file.text);
     }
 
     struct st_fault fault;

@@ -160,7 +160,10 @@ static enum st_code copy_once(struct backup_run *b)
     if (code == ST_OK && st_exists(rules.text))
         code = st_copy_start(rules.text, st_path_in(b->state.text, ST_BACKUP_PROJECT_RULES).text,
                              UINT64_MAX, &b->fault);
-    (void)st_sync_remove_logins(log->env, b->state.text, ST_SYNC_ALL_LOGINS);
+    bool has_synced = st_exists(st_path_in(b->state.text, "sync").text);
+    if (code == ST_OK && has_synced &&
+        !st_sync_remove_logins(log->env, b->state.text, ST_SYNC_ALL_LOGINS))
+        code = st_fail(&b->fault, ST_IO, "cannot remove the remotes' logins from the backup");
     if (code == ST_OK && st_ledger_exists(log->env, log->dir))
         code = copy_log(b->s, st_path_in(log->dir, "strong").text, ledger.text, &b->fault);
     (void)st_directory_make(st_path_in(ledger.text, "run").text, 0777);
@@ -247,7 +250,9 @@ static enum st_code write_and_verify(struct backup_run *b)
     if (code == ST_OK)
         code = st_backup_pack(b->stage.text, b->info, b->part.text, &b->fault);
     st_tree_remove(b->state.text);
-    (void)st_file_set_mode(b->part.text, 0600); /* the ledger may hold secrets */
+    /* The ledger may hold secrets. Some file systems have no modes. */
+    if (code == ST_OK && !st_file_set_mode(b->part.text, 0600) && st_machine_failed(errno))
+        code = st_fail_system(&b->fault, -errno, "cannot make %s private", b->target.text);
     if (code == ST_OK)
         code = st_path_flush(b->part.text, &b->fault);
     if (code == ST_OK)

@@ -326,6 +326,10 @@ static void sweep_entry(struct st_sweep *w, struct st_file_entry *e)
         (void)st_view_update(w->s, e, ST_VIEW_DIRTY | ST_VIEW_STALE | ST_VIEW_FORCE);
     }
     (void)report_if_shown(w, path, NULL);
+
+    char displaced[ST_PATH_SIZE]; /* the earlier text, if it could not be removed */
+    if (st_replace_beside(path, displaced))
+        (void)report_if_shown(w, displaced, NULL);
 }
 
 static int sweep_entries(struct st_sweep *w)

@@ -96,8 +96,10 @@ int st_once_list_store(strata *s, struct st_str names, bool *changed)
     struct st_pathname path = st_path_in(s->log.dir, LIST_FILE);
     *changed = !st_once_list_has(s, names);
     int code = *changed ? store_names(s, path.text, names) : STRATA_OK;
-    if (code != STRATA_OK)
+    if (code != STRATA_OK) {
+        st_once_list_unseal(s); /* or hooks would trust the old list */
         return code;
+    }
 
     struct seal seal = seal_for(path.text, names);
     if (strcmp(seal.text, stored_seal(s->log.dir).text) == 0)

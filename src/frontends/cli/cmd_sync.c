@@ -518,7 +518,9 @@ static int remove_unit(struct cli *c)
     int status = sync_unit_remove(c, &removed);
     if (status != 0)
         return status;
-    git_records_take_from_service(c);
+    if (!git_records_take_from_service(c))
+        return cli_error(c, STRATA_IO, "the unit is gone; run this again",
+                         "cannot change Git's configuration, so `git fetch` brings no records");
     if (c->json)
         return cli_pack(c, "{s:b}", "unit_removed", removed);
     return cli_done(c, NULL, "%s",

@@ -203,3 +203,13 @@ refuses() { # refuses REASON OPTION...
     hasnt "$(git -C lib for-each-ref)" strata
     [ ! -e "$HOME/.local/state/strata/composed" ]
 }
+
+@test "lifting the rule fails if the repositories stay in use" {
+    land_in_both
+    strace -o /dev/null true || skip "this machine cannot trace"
+    composed=$(echo "$HOME"/.local/state/strata/composed/*/.git/strata-composed)
+    ASAN_OPTIONS=detect_leaks=0 run env -u STRATA_AGENT script -qec \
+        "strace -o /dev/null -P '$composed' -e inject=/^unlink:error=EIO '$STRATA' rules --land 0" /dev/null </dev/null
+    [ "$status" -ne 0 ]
+    has "$output" strata-composed
+}

@@ -233,24 +233,33 @@ static int adopt_files(strata *s)
     return code;
 }
 
-void st_tracked_yield_to_view(strata *s, const char *path)
+int st_tracked_yield_to_view(strata *s, const char *path)
 {
     struct st_file_entry *e = st_files_entry(s, path);
     enum st_scope scope;
     if (e != NULL && e->kind == ST_ENTRY_FILE && shares_names(e->scope))
         e->is_dropped = true;
-    if (scope_of(s, path, &scope) == STRATA_OK && shares_names(scope))
-        (void)st_document_announce_view(s, path, true);
+    int code = scope_of(s, path, &scope);
+    if (code == STRATA_OK && shares_names(scope))
+        code = st_document_announce_view(s, path, true);
+    return st_lib_after_write(s, code, "the view is added",
+                              "other replicas are not told; remove it, and add it again");
 }
 
-void st_tracked_follow_view(strata *s, const char *path)
+int st_tracked_follow_view(strata *s, const char *path)
 {
     enum st_scope scope;
-    if (st_files_entry(s, path) != NULL || scope_of(s, path, &scope) != STRATA_OK ||
-        !shares_names(scope))
-        return;
-    (void)st_document_announce_view(s, path, false);
-    (void)apply_rules(s, "");
+    if (st_files_entry(s, path) != NULL)
+        return STRATA_OK;
+    int code = scope_of(s, path, &scope);
+    if (code == STRATA_OK && !shares_names(scope))
+        return STRATA_OK;
+    if (code == STRATA_OK)
+        code = st_document_announce_view(s, path, false);
+    if (code == STRATA_OK)
+        code = apply_rules(s, "");
+    return st_lib_after_write(s, code, "the view is removed",
+                              "`strata track FILE` shares its file again");
 }
 
 /* --- patterns and directories ----------------------------------------------------------------- */

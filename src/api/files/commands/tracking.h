@@ -8,8 +8,8 @@
 int st_tracked_entry(strata *s, const char *given, struct st_file_entry **e);
 
 /* A view has been added to this file. If a rule has tracked the file, that ends. */
-void st_tracked_yield_to_view(strata *s, const char *path);
+[[nodiscard]] int st_tracked_yield_to_view(strata *s, const char *path);
 /* A view has been removed from this file, so a rule may track it again. */
-void st_tracked_follow_view(strata *s, const char *path);
+[[nodiscard]] int st_tracked_follow_view(strata *s, const char *path);
 
 #endif

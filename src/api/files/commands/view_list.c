@@ -168,8 +168,7 @@ static int add_locked(strata *s, const struct st_view *view, const strata_view_o
     if (!existed && !e->view.committed)
         st_git_ignore(s, relative, true);
     *out = view_of(e);
-    st_tracked_yield_to_view(s, relative);
-    return STRATA_OK;
+    return st_tracked_yield_to_view(s, relative);
 }
 
 static int begin_with_subject(strata *s, const struct st_view *view, const char *what,
@@ -254,10 +253,10 @@ static int adopt_entry(strata *s, const struct st_file_entry *entry, strata_adop
     /* A read empties the handle's arena, which lends this path. */
     char earlier_text[ST_PATH_SIZE];
     snprintf(earlier_text, sizeof earlier_text, "%s", out->earlier_text);
-    st_tracked_yield_to_view(s, e->path);
+    code = st_tracked_yield_to_view(s, e->path);
     out->view = view_of(e);
     out->earlier_text = st_arena_text(&s->arena, st_str_of(earlier_text));
-    return out->earlier_text != NULL ? STRATA_OK : st_lib_no_memory(s);
+    return out->earlier_text != NULL ? code : st_lib_no_memory(s);
 }
 
 static int adopt_board(strata *s, const strata_view_options *o, const char *relative,
@@ -324,14 +323,14 @@ int strata_view_adopt(strata *s, const strata_view_options *o, strata_adoption *
 
 /* --- removing and listing --------------------------------------------------------------------- */
 
-static void forget(strata *s, struct st_file_entry *e)
+static int forget(strata *s, struct st_file_entry *e)
 {
     if (is_missing(s, e->path))
         st_git_ignore(s, e->path, false);
     const char *path = e->path;
     st_file_list_remove(&s->files->registry, e);
     s->files->changed_set = true;
-    st_tracked_follow_view(s, path);
+    return st_tracked_follow_view(s, path);
 }
 
 static int restore_locked(strata *s, const char *path)
@@ -347,9 +346,7 @@ static int restore_locked(strata *s, const char *path)
     }
 
     code = st_view_give_back(s, e, true);
-    if (code == STRATA_OK)
-        forget(s, e);
-    return code;
+    return code == STRATA_OK ? forget(s, e) : code;
 }
 
 int strata_view_restore(strata *s, const char *path)
@@ -376,7 +373,7 @@ int strata_view_remove(strata *s, const char *name, const char *subject, const c
     if (code == STRATA_OK)
         code = is_adopted(e) ? st_view_give_back(s, e, false) : st_view_take_out(s, e);
     if (code == STRATA_OK)
-        forget(s, e);
+        code = forget(s, e);
     return st_files_end(s, code);
 }
 

@@ -434,22 +434,29 @@ int st_followed_link_remove(strata *s, const char *name)
     return set_in_list(s, name, NULL);
 }
 
-static void remove_link(void *root, const struct st_followed_link *link)
+struct link_removal {
+    const char *root;
+    bool has_failed;
+};
+
+static void remove_link(void *arg, const struct st_followed_link *link)
 {
-    if (leads_to(root, st_str_of(link->name), link->target))
-        (void)st_file_remove(st_path_in(root, "%s", link->name).text);
+    struct link_removal *r = arg;
+    if (leads_to(r->root, st_str_of(link->name), link->target))
+        r->has_failed |= !st_file_remove(st_path_in(r->root, "%s", link->name).text);
 }
 
-void st_followed_links_remove(const char *root)
+bool st_followed_links_remove(const char *root)
 {
-    if (!st_root_has_links(root))
-        return;
+    struct link_removal removal = {.root = root};
+    st_followed_links_each(root, remove_link, &removal);
+    if (removal.has_failed)
+        return false;
 
-    st_followed_links_each(root, remove_link, (void *)root);
     (void)st_file_remove(st_path_in(root, ST_LINKED_IGNORE_FILE).text);
     st_directory_remove(st_path_in(root, ST_LINKED_MEMORY).text);
     st_directory_remove(st_path_in(root, ST_LINKED).text);
     hide_projects(root, false);
     (void)st_file_remove(st_git_own_file(root, "strata/views/" ST_SKILL_LINKS_BASE "claude").text);
-    (void)st_file_remove(list_file(root).text);
+    return st_file_remove(list_file(root).text);
 }

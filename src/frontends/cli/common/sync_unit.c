@@ -350,6 +350,8 @@ int sync_unit_remove(struct cli *c, bool *removed)
     if (has_unit && !service_unit_stop(UNIT_SYNC, state_dir))
         cli_warn(c, "cannot stop %s; if `strata sync --watch` still runs, stop it", path.text);
     service_unit_remove(UNIT_SYNC, state_dir);
+    if (sync_unit_before_move(c).state_dir != NULL)
+        path = service_unit_path(UNIT_SYNC, noted_place(c));
     if (st_exists(path.text))
         return cli_error(c, STRATA_IO, NULL, "cannot remove %s", path.text);
 

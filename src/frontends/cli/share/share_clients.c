@@ -299,6 +299,7 @@ int share_clients_undo(struct cli *c, json_t *removed)
         return status;
 
     st_memory_folders_leave(root);
-    st_followed_links_remove(root);
+    if (!st_followed_links_remove(root))
+        return cli_error(c, STRATA_IO, NULL, "cannot remove Strata's links in %s", root);
     return cli_append(removed, json_string("clients-hook-and-links"));
 }
