@@ -459,6 +459,8 @@ def unfinished_task_in_several_repositories_lands():
     top.answers_as_before()
     is_healthy(top)
 
+    # The ledger is in the state directory, and an unpacked copy of that does not take over by itself.
+    top.operator("coordinator", "move", "--force", "--reason", "the archive was unpacked")
     top.operator("reopen", "2")
     top.strata("run", "--", "sh", "-c", "cp lib/version api/version")
     same(top.ask("show", "2")["state"], "done")
