@@ -16,7 +16,7 @@ build="gcc libc6-dev meson ninja-build pkg-config libsqlite3-dev libjansson-dev 
        python3-xstatic-dagre node-diff curl"
 check="acl libcmocka-dev bats jq python3 git procps openssl strace libfuse3-dev"
 [ "$(id -u)" -eq 0 ] || check="$check fuse3" # only root can mount without fusermount3
-check_long="mandoc valgrind clang-22 libclang-rt-22-dev lld spin bubblewrap socat ripgrep zsh fish mount
+check_long="mandoc valgrind clang-22 libclang-rt-22-dev lld spin bubblewrap socat ripgrep zsh fish mount less vim-tiny
        rsync xfsprogs btrfs-progs bindfs exfat-fuse exfatprogs chromium xxd
        iproute2 nftables gh mkdocs python3-yaml openssh-client libnss-wrapper
        git-lfs git-crypt pre-commit cmake golang-go python3-venv python3-pip python3-pytest python3-setuptools python3-wheel"

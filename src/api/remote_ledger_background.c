@@ -15,6 +15,8 @@
 #include "engine/store/log/lanes.h"
 #include "engine/sync/sync.h"
 
+#include <sys/param.h>
+
 /* Below the time for which a command that cannot reach the remote keeps trying (git_turn.c). */
 #define STEP_MS 200
 #define LOOK_MS 1000
@@ -23,6 +25,8 @@
 /* Between two pushes that carry only records, and after a failure. */
 #define PAUSE_MS        20000
 #define REDACT_DELAY_MS 3000
+/* The pauses after a refusal double, from this up to PAUSE_MS. */
+#define RETRY_MS_MIN 2000
 
 struct background {
     strata *s;
@@ -37,6 +41,8 @@ struct background {
     uint64_t busy_ms;    /* when it last had a reason to stay */
     uint64_t changes;    /* of the logs, at its last look */
     bool owes_results;
+    uint64_t reports_failing_ms; /* since when its reports on its holdings fail; 0: they do not */
+    uint64_t retry_ms;           /* when to try them again */
 };
 
 /* A request of any process, since the last exchange. A declined push does not count. */
@@ -117,12 +123,34 @@ static bool heartbeat_is_due(const struct background *b, uint64_t pushed_ms)
     return b->tending.has_commands && pushed_ms < round_ms && b->now_ms >= round_ms + RENEWALS_MS;
 }
 
+/* A refusal is no outage, since other pushes may get through. So only these reports pause, until any push ends it. */
+static void report_holdings(struct background *b)
+{
+    strata *s = b->s;
+    if (b->now_ms < b->retry_ms && st_remote_ledger_refuses(s))
+        return;
+
+    b->owes_results = st_unsent_results_send(s); /* before their runs are reported as dead */
+    st_tend_holdings(s, &b->tending);
+
+    bool has_pushed_results =
+        b->owes_results && st_remote_ledger_refusal(s).answer < ST_GIT_DECLINED;
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
+    if (!b->tending.has_failed && !has_pushed_results) {
+        b->reports_failing_ms = 0;
+        return;
+    }
+
+    if (b->reports_failing_ms == 0)
+        b->reports_failing_ms = now_ms;
+    b->retry_ms = now_ms + MIN(RETRY_MS_MIN + now_ms - b->reports_failing_ms, PAUSE_MS);
+}
+
 static void use_remote(struct background *b)
 {
     strata *s = b->s;
     b->tending.renews_all = b->now_ms / ST_GIT_ROUND_MS != b->looked_ms / ST_GIT_ROUND_MS;
-    b->owes_results = st_unsent_results_send(s); /* before their runs are reported as dead */
-    st_tend_holdings(s, &b->tending);
+    report_holdings(b);
     s->has_left_upkeep = false;
     (void)st_task_settle(s);
     if (st_ledger_remote(s->ledger) == NULL)
@@ -184,7 +212,10 @@ static void look(struct background *b)
     bool stays_refused = b->refused_ms != 0 && b->now_ms > b->refused_ms + ST_GIT_PRESENCE_MS;
     bool has_records = b->unsent_ms != 0 && !stays_refused;
     bool has_results = b->owes_results && st_remote_ledger_refusal(b->s).answer < ST_GIT_DECLINED;
-    bool has_work = b->tending.has_agents || has_records || has_results || b->redact_ms != 0;
+    bool has_reports =
+        b->reports_failing_ms != 0 && b->now_ms < b->reports_failing_ms + ST_GIT_PRESENCE_MS;
+    bool has_work =
+        b->tending.has_agents || has_reports || has_records || has_results || b->redact_ms != 0;
     bool must_stay = b->tending.has_commands || is_awaited(b) || b->s->has_left_upkeep;
     if (must_stay || (has_work && !has_given_up))
         b->busy_ms = b->now_ms;

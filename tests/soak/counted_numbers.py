@@ -1,12 +1,14 @@
 """Agents on several replicas take numbers under a plain lock that is named after the counter's file.
 
-Some holders are killed after their write, and some put the file on hold. Nobody reads a warning. Yet no two calls
+Each spells that name at random. Some holders are killed after their write, some are stopped before it until their
+lease is over, and some put the file on hold. Nobody reads a warning. Yet no two calls
 that exit with 0 may get the same number. The remedies are a sync of the dead holder's machine, and a later holder on
 the machine with the hold. After a round, each replica must be able to count on.
 """
 
 import re
 from collections import Counter
+from pathlib import Path
 
 from caller import TOO_SLOW, Caller
 from journal import say
@@ -17,12 +19,32 @@ PATH = "locked/number.txt"
 CANNOT_WRITE = 9
 # The text is made up, and has the form of a secret. The rename keeps a kill from emptying the file.
 SCRIPT = f"""
-read -r last <{PATH} || exit {CANNOT_WRITE}
+cd "${{TOP:-.}}" && read -r last <{PATH} || exit {CANNOT_WRITE}
+[ -z "$STOP" ] || kill -STOP $PPID $$
 echo $((last + 1)) >../number.new || exit {CANNOT_WRITE}
 [ -z "$HOLD" ] || echo "ghp_$(printf 'A1b2%.0s' 1 2 3 4 5 6 7 8 9)" >>../number.new
 mv ../number.new {PATH} || exit {CANNOT_WRITE}
 echo "number $((last + 1))"
 """
+# The watchdog has to end the stopped command. Its wrapper goes on when the command has become a zombie.
+RESUME = """
+"$@" &
+wrapper=$!
+until grep -qs 'State:.[TZ]' /proc/$wrapper/status || [ ! -e /proc/$wrapper ]; do sleep 0.05; done
+while pgrep -P $wrapper -r T >/dev/null; do sleep 0.05; done
+kill -CONT $wrapper 2>/dev/null
+wait $wrapper
+"""
+
+
+def spelling(caller: Caller) -> tuple[Path, str]:
+    """A directory, and a name for the counter in it."""
+    top, folder = caller.tree, (caller.tree / PATH).parent
+    link = top.parent / f"link-to-{top.name}"
+    if not link.is_symlink():
+        link.symlink_to(top)
+    names = [(top, PATH), (top, f"./{PATH}"), (top, str(top / PATH)), (top, str(link / PATH))]
+    return caller.random.choice([*names, (folder, Path(PATH).name), (folder, f"../{PATH}"), (folder, PATH)])
 
 
 class CountedNumbers:
@@ -36,16 +58,22 @@ class CountedNumbers:
         self.issued += map(int, re.findall(r"number (\d+)", output))
 
     def take_turn(self, caller: Caller) -> None:
-        way = caller.random.choices(("plain", "held", "killed"), weights=(3, 2, 1))[0]
+        way = caller.random.choices(("plain", "held", "killed", "stopped"), weights=(6, 4, 2, 1))[0]
         if way == "killed":
             self.die(caller)
+        elif way == "stopped":
+            self.stop(caller)
         else:
             self.count(caller, way)
+
+    def lock_words(self, caller: Caller) -> tuple[str, ...]:
+        directory, name = spelling(caller)
+        return "lock", name, "-C", str(directory), *self.options, "--", "env", f"TOP={caller.tree}"
 
     def count(self, caller: Caller, way: str) -> None:
         usual = (CONFLICT, CANNOT_WRITE, *TOO_SLOW)
         env = {"HOLD": "yes" if way == "held" else ""}
-        call = caller.call("lock", PATH, *self.options, "--", "sh", "-c", SCRIPT, usual=usual, env=env)
+        call = caller.call(*self.lock_words(caller), "sh", "-c", SCRIPT, usual=usual, env=env)
         if call.ok:
             self.note(call.answer.out)
             self.tally[way] += 1
@@ -53,9 +81,15 @@ class CountedNumbers:
             self.tally["refused"] += 1
 
     def die(self, caller: Caller) -> None:
-        lock = (self.world.strata, "--agent", caller.name, "lock", PATH, *self.options)
-        command = ("sh", "-c", 'export LOCK_PID=$$; exec "$@"', "-", *lock, "--", "sh", "-c", SCRIPT + 'kill -9 "$LOCK_PID"')
-        self.tally["killed"] += "number" in self.world.run(caller.tree, *command).out
+        lock = (self.world.strata, "--agent", caller.name, *self.lock_words(caller))
+        self.tally["killed"] += "number" in self.world.run(caller.tree, *lock, "sh", "-c", SCRIPT + "kill -9 $PPID").out
+
+    def stop(self, caller: Caller) -> None:
+        lock = (self.world.strata, "--agent", caller.name, *self.lock_words(caller))
+        answer = self.world.run(caller.tree, "sh", "-c", RESUME, "-", *lock, "STOP=yes", "sh", "-c", SCRIPT)
+        self.tally["stopped"] += "was lost" in answer.err
+        if answer.status == 0:  # the end of a machine's pause has resumed it in time
+            self.note(answer.out)
 
     def check(self) -> None:
         """Call it when the actors have ended."""

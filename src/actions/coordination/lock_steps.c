@@ -3,6 +3,7 @@
 
 #include "actions/dispatch/access_token_scope.h"
 #include "actions/output/evidence.h"
+#include "api/internal/front_files.h"
 #include "api/internal/remote_ledger.h"
 
 #include <inttypes.h>
@@ -39,6 +40,15 @@ static json_t *lock_json(const strata_lock *lock)
     return json_pack("{s:s,s:s,s:I,s:b,s:o}", "name", lock->name, "holder", lock->holder, "token",
                      (json_int_t)lock->token, "held", lock->held, "until",
                      out_json_time(out_now_ms() + lock->left_ms));
+}
+
+/* The name under which the ledger has the lock, if that is held. */
+static const char *held_name(struct action_call *call)
+{
+    char spelling[STRATA_NAME_SIZE_MAX + 1];
+    const char *name = action_text(call, &param_lock);
+    st_lock_held_spelling(call->s, name, spelling);
+    return spelling[0] != '\0' ? action_format(call, "%s", spelling) : name;
 }
 
 /* --- acquire, renew, release ------------------------------------------------------------------ */
@@ -104,7 +114,7 @@ static int lock_renew(struct action_call *call)
     if (code != STRATA_OK)
         return code;
 
-    const char *name = action_text(call, &param_lock);
+    const char *name = held_name(call);
     uint64_t token = action_number(call, &param_grant_token, 0);
     uint64_t ttl_ms = action_number(call, &param_lock_ttl, LEDGER_TERM_MS_DEFAULT);
     code = check_own_token(call, token);
@@ -129,7 +139,7 @@ static int lock_renew(struct action_call *call)
 
 static int release_with(struct action_call *call, uint64_t token)
 {
-    const char *name = action_text(call, &param_lock);
+    const char *name = held_name(call);
     int code = check_own_token(call, token);
     if (code == STRATA_OK)
         code = strata_lock_release(call->s, name, token);
@@ -150,13 +160,14 @@ static int lock_release(struct action_call *call)
 
 struct unlock_search {
     struct action_call *call;
+    const char *name;
     strata_holding found; /* token 0: the lock is not held */
 };
 
 static int find_lock(void *arg, const strata_holding *holding)
 {
     struct unlock_search *search = arg;
-    if (strcmp(holding->name, action_text(search->call, &param_lock)) != 0)
+    if (strcmp(holding->name, search->name) != 0)
         return 0;
 
     search->found = *holding;
@@ -166,7 +177,7 @@ static int find_lock(void *arg, const strata_holding *holding)
 
 static bool is_held_here(struct action_call *call, const strata_holding *lock)
 {
-    struct unlock_search here = {.call = call};
+    struct unlock_search here = {.call = call, .name = held_name(call)};
     (void)strata_holding_each(call->s, NULL, STRATA_HOLDS_LOCKS | ST_HOLDS_ONLY_HERE, find_lock,
                               &here);
     return here.found.token == lock->token;
@@ -203,10 +214,12 @@ static int unlock(struct action_call *call)
     if (action_given(call, &param_grant_token))
         return lock_release(call);
 
-    struct unlock_search search = {.call = call};
     int code = strata_ledger_catch_up(call->s, true);
-    if (code == STRATA_OK)
-        code = strata_holding_each(call->s, NULL, STRATA_HOLDS_LOCKS, find_lock, &search);
+    if (code != STRATA_OK)
+        return code;
+
+    struct unlock_search search = {.call = call, .name = held_name(call)};
+    code = strata_holding_each(call->s, NULL, STRATA_HOLDS_LOCKS, find_lock, &search);
     if (code != STRATA_OK)
         return code;
 
@@ -263,7 +276,7 @@ static int lock_list(struct action_call *call)
 
 static int fence(struct action_call *call)
 {
-    const char *name = action_text(call, &param_lock);
+    const char *name = held_name(call);
     uint64_t token = action_number(call, &param_fence_token, 0);
     int code = strata_fence(call->s, name, token);
     if (code != STRATA_OK)

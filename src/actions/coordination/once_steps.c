@@ -15,6 +15,8 @@
 
 static const struct param param_once_arguments = {
     .name = "params", .placeholder = "PARAMS", .type = PARAM_OUTPUT, .max = COMMAND_SIZE_MAX};
+static const struct param param_once_portable = {
+    .name = "portable", .placeholder = "PORTABLE", .type = PARAM_NUMBER};
 static const struct param param_once_command = {
     .name = "command", .placeholder = "COMMAND", .type = PARAM_WORD};
 static const struct param param_once_directory = {
@@ -107,13 +109,14 @@ static int once_begin(struct action_call *call)
     };
 
     strata_op_answer answer;
-    int code = strata_op_begin(call->s, &request, &answer);
+    uint64_t portable = action_number(call, &param_once_portable, 0);
+    int code = st_op_begin_portable(call->s, &request, portable, &answer);
     if (code != STRATA_OK)
         return code;
 
     json_t *pruned = NULL;
     if (answer.answer == STRATA_OP_PRUNED)
-        pruned = json_integer(st_pruned_outcome(call->s, &request));
+        pruned = json_integer(st_pruned_outcome(call->s, &request, portable));
 
     bool is_known = answer.operation.state != STRATA_OP_UNKNOWN;
     json_t *operation = is_known ? out_json_operation(&answer.operation) : json_null();
@@ -206,7 +209,8 @@ const struct action once_step_actions[] = {
         .name = "once begin",
         .params = {&param_op_key, &param_once_term, &param_once_arguments, &param_once_command,
                    &param_once_directory, &param_once_class, &param_once_valid_for,
-                   &param_once_approval, &param_once_budget, &param_once_amount, &param_once_up_to},
+                   &param_once_approval, &param_once_budget, &param_once_amount, &param_once_up_to,
+                   &param_once_portable},
         .offered = TO_HTTP,
         .run = once_begin,
         .summary = "ask for the right to run a command once, and record its start",

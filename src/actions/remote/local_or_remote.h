@@ -26,6 +26,7 @@ int reach_lock_acquire(strata *s, const char *name, uint64_t ttl_ms, uint64_t wa
                        strata_lock *out);
 int reach_lock_renew(strata *s, const char *name, uint64_t token, uint64_t ttl_ms);
 [[nodiscard]] int reach_lock_release(strata *s, const char *name, uint64_t token);
+int reach_server_fence(const char *name, uint64_t token);
 
 int reach_op_period_key(strata *s, const char *key, int per, const char *zone, uint64_t age_ms,
                         char out[STRATA_NAME_SIZE_MAX + 1]);
@@ -33,10 +34,11 @@ int reach_op_period_key(strata *s, const char *key, int per, const char *zone, u
                                         struct st_str part);
 int reach_output_part_get(strata *s, uint64_t token, uint64_t number, struct st_str *out);
 /* For a server, the request needs a term. If the operation is to run, *left_ms is what is left of it. */
-int reach_op_begin(strata *s, const strata_op_request *request, strata_op_answer *answer,
-                   uint64_t *left_ms);
+int reach_op_begin(strata *s, const strata_op_request *request, uint64_t portable,
+                   strata_op_answer *answer, uint64_t *left_ms);
 /* Right after that call has answered STRATA_OP_PRUNED. */
-enum st_pruned_outcome reach_op_pruned(strata *s, const strata_op_request *request);
+enum st_pruned_outcome reach_op_pruned(strata *s, const strata_op_request *request,
+                                       uint64_t portable);
 int reach_op_renew(strata *s, const char *key, uint64_t token, uint64_t term_ms);
 int reach_op_report(strata *s, const char *key, uint64_t token, struct st_str result, int executor);
 int reach_op_refuse(strata *s, const char *key, uint64_t token, const char *proof, int executor);

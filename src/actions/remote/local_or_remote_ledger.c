@@ -74,6 +74,13 @@ int reach_lock_release(strata *s, const char *name, uint64_t token)
     return step_run(&step);
 }
 
+int reach_server_fence(const char *name, uint64_t token)
+{
+    struct remote_request step = lock_step("fence", name, token, 0);
+    step.only_reads = true;
+    return step_run(&step);
+}
+
 /* --- an operation from its JSON --------------------------------------------------------------- */
 
 static int state_named(const char *name)
@@ -159,7 +166,7 @@ int reach_op_period_key(strata *s, const char *key, int per, const char *zone, u
     return code;
 }
 
-static struct remote_request begin_step(const strata_op_request *request)
+static struct remote_request begin_step(const strata_op_request *request, uint64_t portable)
 {
     struct remote_request step = op_step("once begin", request->key, 0);
     step_bytes(&step, "params", (struct st_str){request->parameters, request->parameters_size});
@@ -169,6 +176,8 @@ static struct remote_request begin_step(const strata_op_request *request)
     step_duration(&step, "term_ms", request->term_ms);
     step_text(&step, "command", request->command);
     step_text(&step, "directory", request->directory);
+    if (portable != 0)
+        step_number(&step, "portable", portable);
     if (request->budget != NULL) {
         step_text(&step, "budget", request->budget);
         step_number(&step, "millionths", request->amount);
@@ -177,16 +186,20 @@ static struct remote_request begin_step(const strata_op_request *request)
     return step;
 }
 
-int reach_op_begin(strata *s, const strata_op_request *request, strata_op_answer *answer,
-                   uint64_t *left_ms)
+int reach_op_begin(strata *s, const strata_op_request *request, uint64_t portable,
+                   strata_op_answer *answer, uint64_t *left_ms)
 {
     *left_ms = request->term_ms;
     if (s != NULL)
-        return strata_op_begin(s, request, answer);
+        return st_op_begin_portable(s, request, portable, answer);
 
-    struct remote_request step = begin_step(request);
+    struct remote_request step = begin_step(request, portable);
     uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
     int code = step_run(&step);
+    if (code == STRATA_USAGE && portable != 0) { /* a server of 0.12.0 knows no portable form */
+        step = begin_step(request, 0);
+        code = step_run(&step);
+    }
     *answer = (strata_op_answer){
         .answer = (int)out_json_get_u64(step_result(), "answer"),
         .token = out_json_get_u64(step_result(), "token"),
@@ -203,10 +216,11 @@ int reach_op_begin(strata *s, const strata_op_request *request, strata_op_answer
     return STRATA_OK;
 }
 
-enum st_pruned_outcome reach_op_pruned(strata *s, const strata_op_request *request)
+enum st_pruned_outcome reach_op_pruned(strata *s, const strata_op_request *request,
+                                       uint64_t portable)
 {
     if (s != NULL)
-        return st_pruned_outcome(s, request);
+        return st_pruned_outcome(s, request, portable);
 
     uint64_t outcome = out_json_get_u64(step_result(), "pruned");
     return outcome <= ST_PRUNED_MISMATCH ? (enum st_pruned_outcome)outcome : ST_PRUNED_UNKNOWN;
@@ -289,7 +303,7 @@ int reach_output_part_put(strata *s, const char *key, uint64_t token, uint64_t n
                           struct st_str part)
 {
     if (s != NULL)
-        return st_output_part_put(s, token, number, part);
+        return st_output_part_gather(s, token, number, part);
 
     struct remote_request step = op_step("once put-part", key, token);
     step_number(&step, "part", number);

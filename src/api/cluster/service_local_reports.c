@@ -73,8 +73,8 @@ static void tend_leases(strata *s, enum st_lease_kind kind, struct st_tending *p
          l = l->next)
         if (st_ledger_got_lease(s->ledger, &l->lease))
             tend_lease(s, &l->lease, progress, &r);
-    if (r.count > 0)
-        (void)st_request_submit(s, &r);
+    if (r.count > 0 && st_request_submit(s, &r) != STRATA_OK)
+        progress->has_failed = true;
 }
 
 struct claim_turn {
@@ -178,12 +178,12 @@ static void tend_operations(strata *s, enum st_operation_state state, struct st_
     enum st_code got =
         st_operation_each(st_ledger_rules(s->ledger), state, ST_STR(""), add_ended_run, &e);
     if (st_lib_ledger_end(s, got) == STRATA_OK && e.request.count > 0)
-        (void)st_request_submit(s, &e.request);
+        progress->has_failed |= st_request_submit(s, &e.request) != STRATA_OK;
 }
 
 void st_tend_holdings(strata *s, struct st_tending *progress)
 {
-    progress->has_commands = progress->has_agents = false;
+    progress->has_commands = progress->has_agents = progress->has_failed = false;
     tend_leases(s, ST_LEASE_LOCK, progress);
     if (!st_ledger_traits(s->ledger).is_slow) {
         tend_claims(s, progress);

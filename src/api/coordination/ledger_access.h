@@ -87,6 +87,11 @@ int st_lib_lease_read(strata *s, enum st_lease_kind kind, const char *name, stru
 
 /* The rest of that lock's lease. 0: the fencing token is stale, or the ledger cannot be read. */
 uint64_t st_lock_left_ms(strata *s, const char *name, uint64_t token);
+bool st_lock_is_held(strata *s, const char *name);
+/* The ledger has a lock for each spelling of a file's path, but they must exclude each other. `path` counts from the top.
+ * STRATA_TIMEOUT: one that is not `name` was granted before `token`; *out names its holder. */
+int st_lock_check_spellings(strata *s, const char *name, const char *path, uint64_t token,
+                            strata_lock *out);
 
 struct st_leases {
     struct st_lease lease;

@@ -7,11 +7,15 @@
  */
 #include "api/coordination/operations.h"
 
+#include "api/internal/git_remotes.h"
 #include "api/internal/once_keys.h"
 #include "engine/strong/rules/description.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+
+/* With one more part, the entries still fit one batch. Two such pushes carry the longest output. Bytes. */
+#define GATHERED_SIZE_MAX ((size_t)3 * 1024 * 1024)
 
 int st_ledger_text_put(strata *s, const char *key, struct st_str text)
 {
@@ -53,6 +57,29 @@ int st_output_part_put(strata *s, uint64_t token, uint64_t number, struct st_str
 {
     char key[ST_KEY_SIZE_MAX + 1];
     return st_ledger_text_put(s, part_key(token, number, key), part);
+}
+
+static enum st_code skip_answers(void *, const struct st_ledger_event *)
+{
+    return ST_SCAN_STOP;
+}
+
+int st_output_part_gather(strata *s, uint64_t token, uint64_t number, struct st_str part)
+{
+    /* A host that limits the size of a push may still take one part. */
+    s->has_small_pushes |= st_remote_ledger_refusal(s).answer == ST_GIT_TOO_LARGE;
+    if (!st_lib_is_slow(s) || s->has_small_pushes)
+        return st_output_part_put(s, token, number, part);
+
+    st_git_ledger_gather(s->ledger, true);
+    int code = st_output_part_put(s, token, number, part);
+    size_t size = st_git_ledger_gathered_size(s->ledger);
+    st_git_ledger_gather(s->ledger, false);
+    if (code == STRATA_OK && st_text_starts(part, "+") && size < GATHERED_SIZE_MAX)
+        return STRATA_OK;
+
+    enum st_code sent = st_git_ledger_send_gathered(s->ledger, skip_answers, NULL);
+    return code != STRATA_OK ? code : st_lib_ledger_code(s, sent);
 }
 
 int st_output_part_get(strata *s, uint64_t token, uint64_t number, struct st_str *out)

@@ -6,8 +6,10 @@
 
 #include "api/coordination/lock_order.h"
 #include "api/internal/front_files.h"
+#include "api/internal/inherited_grants.h"
 #include "api/internal/ledger_home.h"
 #include "base/util/text_scan.h"
+#include "engine/strong/ledger/ledger_notes.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -83,6 +85,12 @@ static int check_term(strata *s, uint64_t ttl_ms)
 /* An agent often has the name of its folder, which is the same on all machines. So the error names the machine too. */
 static int timed_out(strata *s, const strata_lock *l, uint64_t machine)
 {
+    if (st_grant_is_inherited(l->name, l->token)) {
+        s->has_outdated_file = false; /* so the caller does not wait */
+        st_lib_fail(s, ST_TIMEOUT, ST_INHERITED_LOCK_ERROR, l->name);
+        return st_lib_hint(s, ST_INHERITED_LOCK_HINT);
+    }
+
     char where[ST_AGENT_SIZE_MAX + 32] = "";
     if (!st_ledger_is_own(s->ledger, machine))
         snprintf(where, sizeof where, ", on the machine %s",
@@ -111,24 +119,63 @@ static bool is_held_before(strata *s, const char *name, uint64_t token, struct s
     return lease->token < token && st_ledger_lease_holds(s->ledger, lease);
 }
 
-/* A script may name a file as n.txt, as ./n.txt, or by its absolute path. The ledger has a lock for each of these,
- * but they must exclude each other. STRATA_TIMEOUT: one of them was granted before `token`; *out names its holder. */
-static int check_other_spellings(strata *s, const char *name, uint64_t token, strata_lock *out)
+bool st_lock_is_held(strata *s, const char *name)
 {
-    char root[STRATA_PATH_SIZE];
-    if (s->dir == NULL || !strata_work_tree(s->dir, root))
-        strcpy(root, ".");
+    return is_held_before(s, name, UINT64_MAX, &(struct st_lease){0});
+}
 
-    struct st_str plain = st_str_of(name);
-    if (!st_take_text(&plain, "./"))
-        (void)st_take_text(&plain, st_path_in(root, "%s", "").text);
+struct spellings {
+    const char *path;
+    struct st_buf names; /* each with a NUL */
+};
 
-    struct st_pathname dotted = st_path_in(".", "%s", plain.p);
-    struct st_pathname absolute = st_path_in(root, "%s", plain.p);
-    const char *spellings[] = {plain.p, dotted.text, absolute.text};
-    for (size_t i = 0; i < sizeof spellings / sizeof *spellings; i++) {
+static void add_spelling(void *arg, const struct st_guard *guard)
+{
+    struct spellings *spellings = arg;
+    if (!guard->is_dead && strcmp(guard->path, spellings->path) == 0)
+        st_buf_add_item(&spellings->names, st_str_of(guard->lock));
+}
+
+static struct st_pathname top_of(const strata *s)
+{
+    struct st_pathname top;
+    if (s->dir == NULL || !strata_work_tree(s->dir, top.text))
+        strcpy(top.text, ".");
+    return top;
+}
+
+/* A grant has a note on its file only if that is shared. So the usual three spellings count without one. */
+static void add_usual_spellings(strata *s, struct spellings *spellings)
+{
+    struct st_pathname dotted = st_path_in(".", "%s", spellings->path);
+    struct st_pathname absolute = st_path_in(top_of(s).text, "%s", spellings->path);
+    const char *names[] = {spellings->path, dotted.text, absolute.text};
+    if (st_ledger_peek(s->ledger) != ST_OK)
+        return;
+
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         struct st_lease lease;
-        if (strcmp(spellings[i], name) == 0 || !is_held_before(s, spellings[i], token, &lease))
+        if (st_lib_lease_get(s, ST_LEASE_LOCK, names[i], &lease) == ST_OK && lease.held)
+            st_buf_add_item(&spellings->names, st_str_of(names[i]));
+    }
+    st_ledger_end(s->ledger);
+}
+
+int st_lock_check_spellings(strata *s, const char *name, const char *path, uint64_t token,
+                            strata_lock *out)
+{
+    struct spellings spellings = {path, st_buf_new()};
+    add_usual_spellings(s, &spellings);
+    int code = st_lib_ledger_code(s, st_guard_each(s->ledger, add_spelling, &spellings));
+
+    ST_AUTO(st_buf_release) struct st_buf names = spellings.names;
+    if (code != STRATA_OK || names.failed)
+        return names.failed ? st_lib_no_memory(s) : code;
+
+    for (struct st_str rest = st_buf_str(&names); rest.n > 0;) {
+        struct st_lease lease;
+        const char *spelling = st_take_until(&rest, '\0').p;
+        if (strcmp(spelling, name) == 0 || !is_held_before(s, spelling, token, &lease))
             continue;
         if (!st_lib_keep(s, &lease.name))
             return st_lib_no_memory(s);
@@ -138,6 +185,15 @@ static int check_other_spellings(strata *s, const char *name, uint64_t token, st
         return timed_out(s, out, lease.machine);
     }
     return STRATA_OK;
+}
+
+/* The name may be a path from the top. api/grants/ finds the file that any other spelling means. */
+static int check_other_spellings(strata *s, const char *name, uint64_t token, strata_lock *out)
+{
+    struct st_str path = st_str_of(name);
+    if (!st_take_text(&path, "./") && name[0] == '/')
+        (void)st_take_text(&path, st_path_in(top_of(s).text, "%s", "").text);
+    return st_lock_check_spellings(s, name, path.p, token, out);
 }
 
 static int await_lock(strata *s, const char *name, uint64_t ttl_ms, uint64_t wait_ms, uint64_t run,
@@ -169,6 +225,8 @@ static int await_lock(strata *s, const char *name, uint64_t ttl_ms, uint64_t wai
         if (!st_lock_waiter_defers(&waiter, &lease))
             code = lock_ask(s, &lease, ttl_ms, run, &got);
         if (code != STRATA_OK || got || env->boot_ns(env->ctx) - start >= wait_ms * ST_NS_PER_MS)
+            break;
+        if (lease.held && st_grant_is_inherited(name, lease.token))
             break;
         st_ledger_pause(s->ledger);
         code = st_lock_waiter_await(&waiter);
@@ -215,10 +273,13 @@ static int take_lock(strata *s, const char *name, uint64_t ttl_ms, uint64_t wait
     int code = await_lock(s, name, ttl_ms, wait_ms, run, out);
     while (code == STRATA_OK) {
         uint64_t token = out->token;
-        if (check_other_spellings(s, name, token, out) == STRATA_OK)
+        int check = check_other_spellings(s, name, token, out);
+        if (check == STRATA_OK)
             break;
 
         code = lock_command(s, ST_CMD_LEASE_RELEASE, name, token, 0);
+        if (check != STRATA_TIMEOUT)
+            return check;
         if (code == STRATA_OK)
             code = await_lock(s, name, ttl_ms, 0, run, out);
     }

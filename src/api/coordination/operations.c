@@ -44,6 +44,8 @@ static int answer_of(const struct st_operation *known, enum st_verdict proposed)
 /* A key that is to be begun. */
 struct begin {
     const strata_op_request *request;
+    uint64_t portable;   /* see st_op_begin_portable() */
+    uint64_t adopted[2]; /* the key's parameters, if they have that form too; else 0 */
     uint64_t term_ms, now_ms;
     bool only_grant;
     uint64_t run; /* 0: it has a term instead */
@@ -51,20 +53,36 @@ struct begin {
     bool described, spends, needs_approval;
     struct st_str command;
     char task[STRATA_TASK_SIZE];
-    struct st_ledger_result results[4];
+    struct st_ledger_result results[5];
     bool granted;
     bool is_overtaken;        /* another machine has begun the key, so the request was not sent */
     enum st_verdict unfunded; /* why the amount was not set aside; else ST_VERDICT_DONE */
 };
 
+/* The same key with another amount, or with none, is another action. */
+static uint64_t spend_hash(const struct begin *b)
+{
+    const strata_op_request *r = b->request;
+    if (!b->spends)
+        return 0;
+    return XXH3_64bits_withSeed(r->budget, strlen(r->budget), r->amount << 1 | r->up_to) | 1;
+}
+
+/* Within a read. */
+static bool has_same_portable_form(strata *s, const struct begin *b, uint64_t parameters)
+{
+    return b->portable != 0 &&
+           st_portable_is_noted(s->ledger, parameters, b->portable ^ spend_hash(b));
+}
+
 static struct st_command propose_of(const struct begin *b)
 {
     const strata_op_request *r = b->request;
     XXH128_hash_t hash = XXH3_128bits(r->parameters, r->parameters_size);
-    /* The same key with another amount, or with none, is another action. */
-    if (b->spends)
-        hash.low64 ^=
-            XXH3_64bits_withSeed(r->budget, strlen(r->budget), r->amount << 1 | r->up_to) | 1;
+    hash.low64 ^= spend_hash(b);
+    if (b->adopted[0] != 0)
+        hash = (XXH128_hash_t){.low64 = b->adopted[0], .high64 = b->adopted[1]};
+
     uint64_t valid = ST_HAS(r, valid_for_ms) ? r->valid_for_ms : 0;
     return (struct st_command){
         .kind = ST_CMD_PROPOSE,
@@ -125,7 +143,7 @@ static int start_spend(strata *s, struct begin *b)
 static int try_begin(strata *s, struct begin *b)
 {
     b->now_ms = s->log.env->wall_ms(s->log.env->ctx);
-    struct st_command entry[4] = {propose_of(b)};
+    struct st_command entry[5] = {propose_of(b)};
     entry[1] = (struct st_command){.kind = ST_CMD_GRANT, .key = entry[0].key, .run = b->run};
     entry[2] = (struct st_command){.kind = ST_CMD_START, .key = entry[0].key};
     if (b->term_ms != 0)
@@ -138,6 +156,8 @@ static int try_begin(strata *s, struct begin *b)
     if (b->described)
         entry[count++] =
             st_operation_description(entry, b->command, b->request->directory, b->task);
+    if (b->portable != 0)
+        entry[count++] = st_portable_command(entry[0].parameters[0], b->portable ^ spend_hash(b));
     int code = st_lib_submit(s, entry, count, b->results);
     b->is_overtaken = code == STRATA_CONFLICT;
     if (code == STRATA_OK && b->spends && b->results[1].verdict == ST_VERDICT_DONE)
@@ -413,7 +433,37 @@ static int read_or_ask(strata *s, struct begin *b, strata_op_answer *out)
     return code == STRATA_OK ? answer_by_entry(s, b, out) : code;
 }
 
+/* After a mismatch. True: the key's parameters mean the same, so *b has them now. */
+static bool adopt_parameters(strata *s, struct begin *b)
+{
+    struct st_operation known;
+    if (st_ledger_peek(s->ledger) != ST_OK)
+        return false;
+
+    bool is_same = st_operation_read(st_ledger_rules(s->ledger), st_str_of(b->request->key),
+                                     &known) == ST_OK &&
+                   has_same_portable_form(s, b, known.parameters[0]);
+    st_ledger_end(s->ledger);
+    if (is_same)
+        memcpy(b->adopted, known.parameters, sizeof b->adopted);
+    return is_same;
+}
+
+static int ask(strata *s, struct begin b, strata_op_answer *out)
+{
+    struct begin second = b;
+    int code = read_or_ask(s, &b, out);
+    return b.is_overtaken ? read_or_ask(s, &second, out) : code;
+}
+
 int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answer *out)
+{
+    ST_ENTER(s);
+    return st_op_begin_portable(s, request, 0, out);
+}
+
+int st_op_begin_portable(strata *s, const strata_op_request *request, uint64_t portable,
+                         strata_op_answer *out)
 {
     ST_ENTER(s);
     memset(out, 0, sizeof *out);
@@ -435,6 +485,7 @@ int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answe
         return code;
     struct begin b = {
         .request = request,
+        .portable = portable,
         .term_ms = ST_HAS(request, term_ms) ? request->term_ms : 0,
         .only_grant = ST_HAS(request, only_grant) && request->only_grant,
         .described = spends || (ST_HAS(request, task) && request->command != NULL),
@@ -442,10 +493,9 @@ int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answe
         .needs_approval = ST_HAS(request, needs_approval) && request->needs_approval,
         .fd = -1,
     };
-    struct begin second = b;
-    code = read_or_ask(s, &b, out);
-    if (b.is_overtaken)
-        code = read_or_ask(s, &second, out);
+    code = ask(s, b, out);
+    if (code == STRATA_OK && out->answer == STRATA_OP_MISMATCH && adopt_parameters(s, &b))
+        code = ask(s, b, out);
     if (code == STRATA_OK && out->answer == STRATA_OP_REPLAY && s->grant_hooks != NULL)
         s->grant_hooks->before_replay(s, st_str_of(request->key));
 
@@ -457,10 +507,11 @@ int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answe
     return code;
 }
 
-enum st_pruned_outcome st_pruned_outcome(strata *s, const strata_op_request *request)
+enum st_pruned_outcome st_pruned_outcome(strata *s, const strata_op_request *request,
+                                         uint64_t portable)
 {
-    struct st_command propose =
-        propose_of(&(struct begin){.request = request, .spends = request->budget != NULL});
+    struct begin b = {.request = request, .portable = portable, .spends = request->budget != NULL};
+    struct st_command propose = propose_of(&b);
     enum st_operation_state state;
     uint64_t ended_ms, parameters = 0, exit_code = 0;
     if (st_ledger_peek(s->ledger) != ST_OK)
@@ -469,12 +520,13 @@ enum st_pruned_outcome st_pruned_outcome(strata *s, const strata_op_request *req
     enum st_code code = st_pruned_read(st_ledger_rules(s->ledger), propose.key, &state, &ended_ms);
     if (code == ST_OK && state == ST_OPERATION_COMMITTED)
         code = st_pruned_note_read(s->ledger, propose.key, &parameters, &exit_code);
+    bool is_same = parameters == propose.parameters[0] || has_same_portable_form(s, &b, parameters);
     st_ledger_end(s->ledger);
     if (code != ST_OK)
         return ST_PRUNED_UNKNOWN;
     if (state != ST_OPERATION_COMMITTED || exit_code != 0)
         return ST_PRUNED_FAILURE;
-    return parameters == propose.parameters[0] ? ST_PRUNED_SUCCESS : ST_PRUNED_MISMATCH;
+    return is_same ? ST_PRUNED_SUCCESS : ST_PRUNED_MISMATCH;
 }
 
 bool st_operation_has_parameters(strata *s, const char *key, struct st_str parameters)

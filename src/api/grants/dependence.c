@@ -32,6 +32,8 @@ static bool counts(const struct st_outdated_facts *file, enum st_outdated_cause 
         return !file->is_ahead;
     if (cause == ST_OUTDATED_ELSEWHERE)
         return file->dependence == ST_DEPENDS_BY_NAME;
+    if (cause == ST_OUTDATED_CONFLICT)
+        return file->dependence != ST_DEPENDS_BY_STREAK;
     return true;
 }
 

@@ -33,7 +33,7 @@ struct st_dependence_facts {
 
 enum st_dependence st_dependence_of(struct st_dependence_facts file);
 
-/* Why a file may be outdated. Those that this machine can fix come first. */
+/* Why a file may be outdated. Those that this machine can fix come first, but a missing edit may settle a conflict. */
 enum st_outdated_cause {
     ST_OUTDATED_NOT,
     ST_OUTDATED_UNWRITTEN, /* the records have an edit that the file lacks */
@@ -43,6 +43,7 @@ enum st_outdated_cause {
     ST_OUTDATED_UNSENT,    /* a release has gone without its records */
     ST_OUTDATED_IN_DOUBT,  /* a holder has died on another machine */
     ST_OUTDATED_ELSEWHERE, /* it never travels, and the lock belongs to another machine */
+    ST_OUTDATED_CONFLICT,  /* it shows both sides of an open conflict */
     ST_OUTDATED_CAUSES
 };
 

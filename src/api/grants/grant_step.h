@@ -24,7 +24,8 @@ struct st_grant_step {
     strata *s;      /* for the files and the records */
     bool is_turn;   /* it is a lock or a key */
     /* Which grants share their files: "lock NAME", "key KEY", "claim" or "reservation". A task builds on other
-     * tasks, and patterns overlap, so those two have no name. */
+     * tasks, and patterns overlap, so those two have no name. A lock that is named after a shared file has
+     * that file's path here, however its caller has spelled it. */
     char grant[sizeof "lock " + ST_NAME_SIZE_MAX];
     struct st_vector records;  /* that the releases have named */
     strata_error update_error; /* why the files could not be written after the grant */
@@ -32,6 +33,8 @@ struct st_grant_step {
     /* The rest is only for a lock or key. Its paths are below the top, or "". */
     char series[sizeof "lock " + ST_NAME_SIZE_MAX]; /* the grants that have one history; or "" */
     char named[ST_PATH_SIZE], input[ST_PATH_SIZE];
+    char namesake[ST_PATH_SIZE]; /* what the name means from the top, if `named` is another file */
+    bool names_shared_file;
     struct st_grant_history history;
     bool has_old_input;
 

@@ -17,6 +17,7 @@
 #include "api/files/git/users_git.h"
 #include "api/files/list/grant_marks.h"
 #include "api/files/list/worktree.h"
+#include "api/files/update/dead_holders.h"
 #include "api/grants/after_grant.h"
 #include "api/grants/before_release.h"
 #include "api/grants/file_warning.h"
@@ -73,8 +74,10 @@ static void name_grant(struct st_grant_step *step, const struct st_command *c)
 /* False: there are no files to care for. Otherwise call step_end(). */
 static bool step_begin(struct st_grant_step *step, strata *caller, const struct st_command *c)
 {
-    *step = (struct st_grant_step){
-        .caller = caller, .records = {.alloc = caller->log.alloc}, .changed = st_buf_new()};
+    *step = (struct st_grant_step){.caller = caller,
+                                   .token = c->token,
+                                   .records = {.alloc = caller->log.alloc},
+                                   .changed = st_buf_new()};
     if (!st_files_are_tracked(caller) || !st_files_find(caller))
         return false;
 
@@ -104,6 +107,7 @@ static bool step_begin(struct st_grant_step *step, strata *caller, const struct 
         return false;
     }
     if (step->is_turn) {
+        st_grant_find_named(step);
         st_grant_history_read(step);
         st_input_find(step);
     }
@@ -121,26 +125,19 @@ static void step_end(struct st_grant_step *step)
     st_buf_release(&step->changed);
 }
 
-/* The engine judges an entry by its last command, so the notes come first. Counter 0, and an empty text: none. */
-static int submit_with_notes(const struct st_grant_step *step, struct st_dot record,
-                             struct st_str files, struct st_command *commands, size_t count,
-                             struct st_ledger_result *results)
+/* The engine judges an entry by its last command, so the notes come first. *entry has them. */
+static int submit_with_notes(strata *s, struct st_request *entry, struct st_command *commands,
+                             size_t count, struct st_ledger_result *results)
 {
-    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    struct st_request entry = {.count = 0};
-    if (record.counter != 0 && count < ST_REQUEST_COMMANDS_MAX)
-        st_request_add(&entry, st_released_record_command(record, &text));
-    if (files.n > 0 && entry.count + count < ST_REQUEST_COMMANDS_MAX)
-        st_request_add(&entry, st_grant_files_command(st_str_of(step->series), files));
-
-    size_t note_count = entry.count;
+    size_t note_count = MIN(entry->count, ST_REQUEST_COMMANDS_MAX - count);
     if (note_count == 0)
-        return st_lib_submit_plain(step->caller, commands, count, results);
+        return st_lib_submit_plain(s, commands, count, results);
 
+    entry->count = note_count;
     for (size_t i = 0; i < count; i++)
-        st_request_add(&entry, commands[i]);
-    int code = st_lib_submit_plain(step->caller, entry.commands, entry.count, entry.results);
-    memcpy(results, entry.results + note_count, count * sizeof *results);
+        st_request_add(entry, commands[i]);
+    int code = st_lib_submit_plain(s, entry->commands, entry->count, entry->results);
+    memcpy(results, entry->results + note_count, count * sizeof *results);
     return code;
 }
 
@@ -177,7 +174,6 @@ static int submit_release(strata *s, const struct st_command *release, struct st
     bool has_declined = s->has_strict_files && s->file_warning_count > 0;
     uint64_t granted_ms = st_grant_mark_ms(s, release->token);
     step.has_run = step.is_turn && !has_declined && (granted_ms != 0 || is_own_lock(s, release));
-    step.token = release->token;
     step.held_ms = s->log.env->wall_ms(s->log.env->ctx) - granted_ms;
     st_release_record_edits(&step, granted_ms);
 
@@ -189,8 +185,15 @@ static int submit_release(strata *s, const struct st_command *release, struct st
         st_grant_history_write(&step, record, &history);
 
     /* The next holder would wait in vain for a record that a hold keeps here. */
-    struct st_dot awaited = step.is_withheld ? (struct st_dot){0} : record;
-    int code = submit_with_notes(&step, awaited, st_buf_str(&history), commands, count, results);
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    struct st_request entry = {.count = 0};
+    if (record.counter != 0 && !step.is_withheld)
+        st_request_add(&entry, st_released_record_command(record, &text));
+    if (history.n > 0)
+        st_request_add(&entry,
+                       st_grant_files_command(st_str_of(step.series), st_buf_str(&history)));
+
+    int code = submit_with_notes(s, &entry, commands, count, results);
     if (code == STRATA_OK && record.counter != 0)
         st_release_warn_of_unsent(&step, record);
 
@@ -228,14 +231,15 @@ static int bring_and_check(struct st_grant_step *step, const struct st_command *
     return code;
 }
 
-/* If this fails, the grant ends with its lease or its run. */
-static void give_back(strata *s, const struct st_command *grant, uint64_t token)
+/* A release would end the doubt about an earlier holder on this machine, so with `keeps_doubt` a lock lapses instead.
+ * If this fails, the grant ends with its lease or its run. */
+static void give_back(strata *s, const struct st_command *grant, uint64_t token, bool keeps_doubt)
 {
     struct st_untagged untagged = st_untagged_begin(s);
     struct st_command end = {.kind = ST_CMD_LAPSE, .key = grant->key, .token = token};
     strata_error refusal = s->error;
     if (grant->kind == ST_CMD_LEASE_ACQUIRE) {
-        end.kind = ST_CMD_LEASE_RELEASE;
+        end.kind = keeps_doubt ? ST_CMD_LEASE_LAPSE : ST_CMD_LEASE_RELEASE;
         end.lease = ST_LEASE_LOCK;
     }
 
@@ -249,17 +253,58 @@ static void give_back(strata *s, const struct st_command *grant, uint64_t token)
     st_untagged_end(&untagged);
 }
 
-/* The file that is in doubt for other machines if the holder dies; or an empty text. */
-static struct st_str guarded_file(struct st_grant_step *step)
-{
-    if (!st_grant_is_lock(step) || !st_ledger_is_shared(step->caller->ledger) ||
-        st_path_is_excepted(step->s, step->named))
-        return ST_STR("");
+struct further_files {
+    struct st_grant_step *step;
+    struct st_buf paths;
+};
 
-    bool is_guarded = st_file_latest_edit(step->s, step->named).time_ms != 0 ||
-                      st_file_stays_local(step->s, step->named) ||
-                      st_file_would_be_shared(step->s, step->named);
-    return is_guarded ? st_str_of(step->named) : ST_STR("");
+/* The ledger has the names of files with a streak already. Any other name may be private, unless its file is shared. */
+static void add_further_file(void *arg, const char *path, enum st_dependence dependence)
+{
+    struct further_files *files = arg;
+    struct st_grant_step *step = files->step;
+    if (strcmp(path, step->named) == 0)
+        return;
+    if (dependence == ST_DEPENDS_BY_STREAK ||
+        (st_file_latest_edit(step->s, path).time_ms != 0 &&
+         !st_ledger_has_public_hold(step->caller, ST_PROBE_IF_UNKNOWN)))
+        st_buf_printf(&files->paths, "%s\n", path);
+}
+
+/* The notes of a lock tell other spellings of its name that it is held, and which files are in doubt if its holder dies. */
+static int submit_guarding(struct st_grant_step *step, struct st_command *commands, size_t count,
+                           struct st_ledger_result *results)
+{
+    struct further_files files = {step, st_buf_new()};
+    struct st_request entry = {.count = 0};
+    bool is_shared_lock = st_grant_is_lock(step) && st_ledger_is_shared(step->caller->ledger);
+    if (is_shared_lock)
+        st_dependency_each(step, add_further_file, &files);
+
+    bool guards_named =
+        step->names_shared_file || (is_shared_lock && !st_path_is_excepted(step->s, step->named) &&
+                                    st_file_stays_local(step->s, step->named));
+    if (guards_named || files.paths.n > 0)
+        st_request_add(&entry, st_grant_files_command(st_str_of(step->series),
+                                                      st_str_of(guards_named ? step->named : "")));
+    if (files.paths.n > 0)
+        st_request_add(&entry, st_further_files_command(st_buf_str(&files.paths)));
+
+    int code = files.paths.failed
+                   ? st_lib_no_memory(step->caller)
+                   : submit_with_notes(step->caller, &entry, commands, count, results);
+    st_buf_release(&files.paths);
+    return code;
+}
+
+/* STRATA_TIMEOUT: the lock of the named file was granted before `token`, under another spelling. */
+static int check_spellings(struct st_grant_step *step, const struct st_command *grant,
+                           uint64_t token)
+{
+    if (!step->names_shared_file)
+        return STRATA_OK;
+    return st_lock_check_spellings(step->caller, grant->key.p, step->named, token,
+                                   &(strata_lock){0});
 }
 
 static int check_before_asking(struct st_grant_step *step, const struct st_command *grant)
@@ -281,23 +326,58 @@ static void note_dependency(void *files, const char *path, enum st_dependence de
     st_buf_add_item(files, st_str_of(path));
 }
 
+/* The holders of this lock, under any spelling, that have neither released it nor recorded their edits. */
+struct earlier_holders {
+    struct st_grant_step *step;
+    const char *lock;
+    bool has_own, has_other;
+};
+
+static void note_earlier_holder(void *arg, const struct st_guard *guard)
+{
+    struct earlier_holders *holders = arg;
+    struct st_grant_step *step = holders->step;
+    bool has_same_name = strcmp(guard->lock, holders->lock) == 0;
+    bool has_same_file = step->names_shared_file && strcmp(guard->path, step->named) == 0;
+    if ((!has_same_name && !has_same_file) || st_dead_holder_is_settled(step->s, guard->token))
+        return;
+
+    if (st_ledger_is_own(step->caller->ledger, guard->machine))
+        holders->has_own = true;
+    else if (!has_same_name)
+        holders->has_other = true;
+}
+
 static int submit_turn(struct st_grant_step *step, size_t index, struct st_command *commands,
                        size_t count, struct st_ledger_result *results)
 {
     const struct st_command *grant = &commands[index];
-    int code = st_grant_was_refused(step) ? check_before_asking(step, grant) : STRATA_OK;
+    struct earlier_holders earlier = {step, .lock = grant->key.p};
+    if (st_grant_is_lock(step) && st_ledger_is_shared(step->caller->ledger))
+        (void)st_guard_each(step->caller->ledger, note_earlier_holder, &earlier);
+
+    /* A request under a dead holder's spelling replaces its guard, and may follow ours at once. So we look first. */
+    bool is_checked = strcmp(grant->key.p, step->named) == 0; /* by whoever asks for a lock */
+    int code = is_checked ? STRATA_OK : check_spellings(step, grant, UINT64_MAX);
+    if (code == STRATA_OK && (earlier.has_other || st_grant_was_refused(step)))
+        code = check_before_asking(step, grant);
     if (code == STRATA_OK)
-        code = submit_with_notes(step, (struct st_dot){0}, guarded_file(step), commands, count,
-                                 results);
+        code = submit_guarding(step, commands, count, results);
     if (code != STRATA_OK || results[index].verdict != ST_VERDICT_DONE)
         return code;
 
-    code = bring_and_check(step, grant);
+    code = check_spellings(step, grant, results[index].token);
+    if (code == STRATA_OK)
+        code = bring_and_check(step, grant);
     if (code != STRATA_OK) {
-        give_back(step->caller, grant, results[index].token);
+        give_back(step->caller, grant, results[index].token, earlier.has_own);
         return code;
     }
     st_grant_warn_of_files(step);
+
+    /* Our release ends the doubt about an earlier holder only if that had the same spelling. */
+    if (earlier.has_own)
+        st_dead_holders_settle(step->s);
 
     ST_AUTO(st_buf_release) struct st_buf files = st_buf_new();
     st_dependency_each(step, note_dependency, &files);
@@ -372,6 +452,33 @@ static int submit_withholding(strata *s, struct st_command *commands, size_t cou
 static void before_replay(strata *s, struct st_str key)
 {
     (void)follow_grant(s, &(struct st_command){.kind = ST_CMD_GRANT, .key = key});
+}
+
+struct spelling_search {
+    const char *path;
+    char *held;
+};
+
+static void note_spelling(void *arg, const struct st_guard *guard)
+{
+    struct spelling_search *search = arg;
+    if (!guard->is_dead && strcmp(guard->path, search->path) == 0)
+        strcpy(search->held, guard->lock);
+}
+
+void st_lock_held_spelling(strata *s, const char *name, char out[STRATA_NAME_SIZE_MAX + 1])
+{
+    struct st_grant_step step;
+    struct st_command request = {
+        .kind = ST_CMD_LEASE_ACQUIRE, .lease = ST_LEASE_LOCK, .key = st_str_of(name)};
+    out[0] = '\0';
+    if (s->grant_hooks == NULL || st_lib_ledger_open_for(s, "lock's name", name) != STRATA_OK ||
+        st_lock_is_held(s, name) || !step_begin(&step, s, &request))
+        return;
+
+    if (step.names_shared_file)
+        (void)st_guard_each(s->ledger, note_spelling, &(struct spelling_search){step.named, out});
+    step_end(&step);
 }
 
 static int end_at_present(void *found, const struct st_shared_file *file)

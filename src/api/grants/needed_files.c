@@ -5,6 +5,7 @@
 #include "api/files/list/worktree.h"
 #include "api/grants/local_changes.h"
 #include "base/os/utf8_snprintf.h"
+#include "engine/privacy/file_names.h"
 #include "engine/strong/ledger/ledger_notes.h"
 
 #include <inttypes.h>
@@ -85,26 +86,88 @@ static void name_series(struct st_grant_step *step)
     st_format_whole(step->series, sizeof step->series, "%.*s", (int)size, step->grant);
 }
 
-static bool is_known_file(strata *s, const char *given, char path[ST_PATH_SIZE])
+/* How surely a name means a file. */
+enum name_match { MATCH_NONE, MATCH_NEW_FILE, MATCH_LOCAL_FILE, MATCH_SHARED_FILE };
+
+static enum name_match match_file(strata *s, const char *given, char path[ST_PATH_SIZE])
 {
     struct st_file_stamp stamp;
-    if (st_files_relative_any(s, given, path) != STRATA_OK)
-        return false;
-    return st_files_stamp(s, path, &stamp) == ST_TYPE_FILE ||
-           st_file_latest_edit(s, path).time_ms != 0;
+    if (st_files_relative_any(s, given, path) != STRATA_OK) {
+        path[0] = '\0';
+        return MATCH_NONE;
+    }
+    if (st_file_latest_edit(s, path).time_ms != 0)
+        return MATCH_SHARED_FILE;
+    if (st_files_stamp(s, path, &stamp) == ST_TYPE_FILE)
+        return MATCH_LOCAL_FILE;
+
+    char ignored[ST_PATH_SIZE];
+    bool has_folder = st_files_relative(s, given, ignored) == STRATA_OK;
+    return has_folder && st_name_has_extension(path, ST_SHARED_EXTENSIONS) ? MATCH_NEW_FILE
+                                                                           : MATCH_NONE;
 }
 
-/* A name counts from the top of the folder. If no file is there, it may count from the current directory. */
-static bool find_named(struct st_grant_step *step, const char *grant)
+/* The better match wins. If both are equally good, the command may mean either file, so it depends on both. */
+static enum name_match match_in(struct st_grant_step *step, const char *dir, const char *name,
+                                enum name_match best)
+{
+    if (strcmp(dir, step->s->files->root) == 0)
+        return best;
+
+    char path[ST_PATH_SIZE];
+    enum name_match match = match_file(step->s, st_path_in(dir, "%s", name).text, path);
+    if (match == MATCH_NONE || match < best || strcmp(path, step->named) == 0)
+        return best;
+
+    strcpy(step->namesake, match == best ? step->named : "");
+    strcpy(step->named, path);
+    return match;
+}
+
+/* A name counts from the top of the folder, from the handle's directory, or from the one in which the command runs. */
+static enum name_match find_named(struct st_grant_step *step, const char *grant)
 {
     strata *s = step->s;
     const char *name = strchr(grant, ' ') + 1;
-    struct st_pathname from_top = st_path_in(s->files->root, "%s", name);
-    if (is_known_file(s, from_top.text, step->named) || is_known_file(s, name, step->named))
-        return true;
-    if (st_files_relative_any(s, from_top.text, step->named) != STRATA_OK)
-        step->named[0] = '\0';
-    return false;
+    if (name[0] == '/')
+        return match_file(s, name, step->named);
+
+    char here[ST_PATH_SIZE];
+    enum name_match best = match_file(s, st_path_in(s->files->root, "%s", name).text, step->named);
+    best = match_in(step, s->dir, name, best);
+    if (st_real_path(".", here) && strcmp(here, s->dir) != 0)
+        best = match_in(step, here, name, best);
+    return best;
+}
+
+/* The caller of a release may be in another directory than that of the grant. */
+static void take_guarded_path(void *arg, const struct st_guard *guard)
+{
+    struct st_grant_step *step = arg;
+    if (guard->token == step->token && st_file_latest_edit(step->s, guard->path).time_ms != 0) {
+        st_format_whole(step->named, sizeof step->named, "%s", guard->path);
+        step->names_shared_file = true;
+    }
+}
+
+void st_grant_find_named(struct st_grant_step *step)
+{
+    strata *s = step->s;
+    (void)st_files_list(s);
+    enum name_match match = find_named(step, step->grant);
+    if (!st_grant_is_lock(step)) {
+        name_series(step);
+        if (match < MATCH_LOCAL_FILE && step->series[0] != '\0')
+            (void)find_named(step, step->series);
+        return;
+    }
+
+    if (match == MATCH_SHARED_FILE || st_file_would_be_shared(s, step->named))
+        step->names_shared_file = !st_path_is_excepted(s, step->named);
+    if (step->token != 0 && match != MATCH_SHARED_FILE)
+        (void)st_guard_each(step->caller->ledger, take_guarded_path, step);
+    if (step->names_shared_file)
+        st_format_whole(step->grant, sizeof step->grant, "lock %s", step->named);
 }
 
 void st_grant_history_read(struct st_grant_step *step)
@@ -115,10 +178,6 @@ void st_grant_history_read(struct st_grant_step *step)
     *h = (struct st_grant_history){.note = st_buf_new()};
     name_series(step);
     (void)st_files_list(step->s);
-    bool is_found = step->named[0] != '\0' || find_named(step, step->grant);
-    bool has_period = step->series[0] != '\0' && !st_grant_is_lock(step);
-    if (!is_found && has_period)
-        (void)find_named(step, step->series);
     if (step->series[0] == '\0' || st_ledger_peek(ledger) != ST_OK)
         return;
 
@@ -159,11 +218,13 @@ static enum st_dependence dependence_on(const struct st_grant_step *step, const 
                                         unsigned streak)
 {
     struct st_answer_name dismissal = st_answer_name(step, ST_QUESTION_DISMISS, st_str_of(path));
+    bool is_named = strcmp(path, step->named) == 0 || strcmp(path, step->namesake) == 0;
+    bool may_be_dismissed = streak == ST_STREAK_FULL && !is_named;
     return st_dependence_of((struct st_dependence_facts){
-        .is_named = strcmp(path, step->named) == 0,
+        .is_named = is_named,
         .is_input = strcmp(path, step->input) == 0,
         .streak = streak,
-        .is_dismissed = streak == ST_STREAK_FULL && st_answer_read(step->s, dismissal) != 0,
+        .is_dismissed = may_be_dismissed && st_answer_read(step->s, dismissal) != 0,
         .is_excepted = st_path_is_excepted(step->s, path),
     });
 }
@@ -177,6 +238,8 @@ void st_dependency_each(struct st_grant_step *step, st_dependency_visit *visit, 
 {
     if (step->named[0] != '\0' && dependence_on(step, step->named, 0) == ST_DEPENDS_BY_NAME)
         visit(arg, step->named, ST_DEPENDS_BY_NAME);
+    if (step->namesake[0] != '\0' && dependence_on(step, step->namesake, 0) == ST_DEPENDS_BY_NAME)
+        visit(arg, step->namesake, ST_DEPENDS_BY_NAME);
     if (step->input[0] != '\0' && dependence_on(step, step->input, 0) == ST_DEPENDS_BY_INPUT)
         visit(arg, step->input, ST_DEPENDS_BY_INPUT);
 

@@ -15,7 +15,9 @@
 #include "api/grants/dependence.h"
 #include "api/grants/grant_step.h"
 
-/* Sets the step's `series`, `named` and `history`. Call it again when the ledger may have changed. */
+/* Sets the step's `named`, `namesake` and `names_shared_file`, and may change its `grant`. */
+void st_grant_find_named(struct st_grant_step *step);
+/* Sets the step's `series` and `history`. Call it again when the ledger may have changed. */
 void st_grant_history_read(struct st_grant_step *step);
 
 unsigned st_grant_streak(const struct st_grant_step *step, const char *wanted);

@@ -2,6 +2,7 @@
 #include "api/grants/outdated_files.h"
 
 #include "api/files/commands/differences.h"
+#include "api/files/conflicts/pending_conflicts.h"
 #include "api/files/git/unfinished_pull.h"
 #include "api/files/git/users_git.h"
 #include "api/files/list/entry_state.h"
@@ -46,6 +47,8 @@ static const struct {
                                "run the command on that machine, or let an operator move the lock "
                                "in `strata pending`; if each machine is meant to have its own "
                                "file, run `strata track --except PATH`"},
+    [ST_OUTDATED_CONFLICT] = {"conflict", "has an open conflict",
+                              "an operator has to settle it; see `strata pending`"},
 };
 
 struct evidence {
@@ -136,6 +139,11 @@ static void look_here(struct outdated_search *search)
         note_here(search, ST_OUTDATED_OWN_COPY, "it travels only by commit");
     if (step->has_old_input && strcmp(search->path, step->input) == 0)
         note_here(search, ST_OUTDATED_OLD_INPUT, "deleted, or partly read");
+
+    bool may_conflict = search->facts.dependence != ST_DEPENDS_BY_STREAK &&
+                        st_files_entry(step->s, search->path) != NULL;
+    if (may_conflict && st_file_has_conflict(step->s, search->path))
+        note_here(search, ST_OUTDATED_CONFLICT, "concurrent edits");
 }
 
 /* --- other worktrees and machines ------------------------------------------------------------- */
@@ -184,11 +192,11 @@ static enum st_code complete_id(void *arg, uint64_t replica, uint64_t met_by_ms)
     return ST_OK;
 }
 
-static void look_at_dead_holder(void *arg, const struct st_dead_holder *holder)
+static void look_at_dead_holder(void *arg, const struct st_guard *holder)
 {
     struct outdated_search *search = arg;
     struct st_grant_step *step = search->step;
-    if (strcmp(holder->path, search->path) != 0 ||
+    if (!holder->is_dead || !st_text_lists(holder->files, '\n', st_str_of(search->path)) ||
         st_ledger_is_own(step->caller->ledger, holder->machine) ||
         st_dead_holder_is_settled(step->s, holder->token))
         return;
@@ -233,7 +241,7 @@ static void look_at_dependency(void *arg, const char *path, enum st_dependence d
     st_format_whole(search->path, sizeof search->path, "%s", path);
     look_here(search);
     (void)st_stuck_file_each(step->s, look_at_stuck, search);
-    (void)st_dead_holder_each(step->caller->ledger, look_at_dead_holder, search);
+    (void)st_guard_each(step->caller->ledger, look_at_dead_holder, search);
     look_at_history(search);
     search->cause = st_outdated_verdict(&search->facts);
 }

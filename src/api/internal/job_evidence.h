@@ -23,6 +23,7 @@ enum st_pruned_outcome {
     ST_PRUNED_MISMATCH,
 };
 /* For a request that has got STRATA_OP_PRUNED. */
-enum st_pruned_outcome st_pruned_outcome(strata *s, const strata_op_request *request);
+enum st_pruned_outcome st_pruned_outcome(strata *s, const strata_op_request *request,
+                                         uint64_t portable);
 
 #endif

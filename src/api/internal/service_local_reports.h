@@ -16,6 +16,7 @@ struct st_tending {
     /* What the last call has found on this machine. */
     bool has_commands; /* that run with a lease or as an operation */
     bool has_agents;   /* that are at work, and hold a lease */
+    bool has_failed;   /* one of its requests has */
 };
 
 /* Call it about once a second, with a writable handle that has no agent. It may wait for the ledger.

@@ -4,6 +4,7 @@
 
 #include "base/os/os_internal.h"
 #include "base/os/process_mark.h"
+#include "base/util/text_scan.h"
 
 #include <dirent.h>
 #include <inttypes.h>
@@ -109,6 +110,16 @@ bool st_process_inherited(uint32_t id, const char *variable)
     }
     free(all);
     return found;
+}
+
+bool st_os_has_setting(pid_t id, const char *setting)
+{
+    size_t size = 0;
+    char *all = st_file_read(st_path_in("/proc", "%d/environ", id).text, SIZE_MAX, &size);
+    bool is_found =
+        all != NULL && st_text_lists((struct st_str){all, size}, '\0', st_str_of(setting));
+    free(all);
+    return is_found;
 }
 
 bool st_os_close_from(unsigned first)

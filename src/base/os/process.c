@@ -6,6 +6,7 @@
 #include "base/os/other_process.h"
 #include "base/os/process_sandbox.h"
 #include "base/os/sandbox_relay.h"
+#include "base/os/shell_job.h"
 #include "base/os/this_process.h"
 
 #include <alloca.h>
@@ -34,7 +35,7 @@
 #define FILTER_MS_MAX   2000
 
 /* The channels to a new process. REPORT carries the errno of a failed execution. GO carries one
- * byte when the watchdog runs. */
+ * byte when we are ready for the command. */
 enum { IN, OUT, ERR, REPORT, GO, CHANNELS };
 enum { OURS, THEIRS };
 enum { CHANGES = 4 }; /* to the environment: the caller's two lists, the wrapper's, and the mark */
@@ -99,12 +100,17 @@ static const char **environment_of(const char *const *const changes[CHANGES])
     return list;
 }
 
+static bool waits_for_go(const struct st_process *p)
+{
+    return p->watchdog != NULL || p->joins_job;
+}
+
 /* Sockets where we write: a process that has ended then raises no SIGPIPE. */
 static bool channels_open(const struct st_process *p, int ends[CHANNELS][2])
 {
     if (p->take != NULL && (st_os_pipe(ends[OUT]) < 0 || st_os_pipe(ends[ERR]) < 0))
         return false;
-    if (p->watchdog != NULL && st_os_socket_pair(ends[GO]) < 0)
+    if (waits_for_go(p) && st_os_socket_pair(ends[GO]) < 0)
         return false;
     if (st_os_pipe(ends[REPORT]) < 0)
         return false;
@@ -132,7 +138,7 @@ static void become(const struct st_process *p, const struct st_wrapped *wrapped,
                    int ends[CHANNELS][2], pid_t parent)
 {
     char go;
-    if (p->watchdog != NULL && (close(ends[GO][OURS]) < 0 || read(ends[GO][THEIRS], &go, 1) != 1))
+    if (waits_for_go(p) && (close(ends[GO][OURS]) < 0 || read(ends[GO][THEIRS], &go, 1) != 1))
         _exit(127);
     signal(SIGPIPE, SIG_DFL);
     st_mark_take(p->mark);
@@ -145,6 +151,8 @@ static void become(const struct st_process *p, const struct st_wrapped *wrapped,
             st_os_end_with_parent(p->kill_orphan ? SIGKILL : SIGTERM);
         if (getppid() != parent)
             _exit(127);
+    } else if (p->joins_job) {
+        st_job_restore_signals();
     } else if (p->kind == ST_PROCESS_COMMAND) {
         st_on_end_signals(NULL);
         setpgid(0, 0);
@@ -171,16 +179,28 @@ static void become(const struct st_process *p, const struct st_wrapped *wrapped,
 /* A command with a term begins only when its watchdog runs. */
 static bool command_begin(struct st_process *p, int *go)
 {
-    setpgid(p->id, p->id);
+    if (p->joins_job)
+        st_descendants_set_command(&p->descendants, p->id);
+    else
+        setpgid(p->id, p->id);
+
+    if (p->watchdog != NULL)
+        p->watchdog->descendants = p->joins_job ? &p->descendants : NULL;
     if (p->watchdog != NULL && !st_watchdog_start(p->watchdog, p->id)) {
         st_fd_close(go);
         waitpid(p->id, NULL, 0);
+        st_descendants_release(&p->descendants);
         return false;
     }
-    if (p->watchdog != NULL && send(*go, "g", 1, MSG_NOSIGNAL) < 0 && errno != EPIPE)
+
+    if (p->joins_job) {
+        st_job_begin();
+    } else {
+        command_group = (sig_atomic_t)p->id;
+        st_on_end_signals(forward);
+    }
+    if (waits_for_go(p) && send(*go, "g", 1, MSG_NOSIGNAL) < 0 && errno != EPIPE)
         p->error = errno;
-    command_group = (sig_atomic_t)p->id;
-    st_on_end_signals(forward);
     return true;
 }
 
@@ -198,8 +218,13 @@ bool st_process_start(struct st_process *p)
     if (!st_process_wrap(p, &wrapped))
         return false;
 
+    p->joins_job = p->joins_job && st_process_place() != 0;
+    if (p->joins_job)
+        st_descendants_init(&p->descendants, p->inherit_fd);
+
     char setting[ST_MARK_SETTING_SIZE];
-    const char *const of_mark[] = {st_mark_setting(p->mark, setting), NULL};
+    const char *const of_mark[] = {
+        p->joins_job ? p->descendants.setting : st_mark_setting(p->mark, setting), NULL};
     const char *const *const changes[] = {p->environment[0], p->environment[1], wrapped.environment,
                                           of_mark};
     const char **env = environment_of(changes);
@@ -265,7 +290,14 @@ bool st_process_ended(struct st_process *p)
     int status;
     if (p->ended)
         return true;
-    pid_t id = waitpid(p->id, &status, WNOHANG);
+    pid_t id = waitpid(p->id, &status, p->joins_job ? WNOHANG | WUNTRACED : WNOHANG);
+    if (id > 0 && WIFSTOPPED(status)) {
+        /* An editor may suspend only itself. But the shell takes the terminal back only when we stop. */
+        if (WSTOPSIG(status) == SIGTSTP && st_is_in_foreground())
+            (void)raise(SIGTSTP);
+        return false;
+    }
+
     p->ended = id != 0;
     if (id < 0) {
         p->status = 127; /* other code has waited for our child, so its status is lost */
@@ -311,6 +343,13 @@ void st_process_step(struct st_process *p, int ms)
     for (int i = OUT; i <= ERR; i++)
         if (polls[i].revents != 0)
             pump(p, i);
+    if (p->joins_job)
+        st_job_pass_signals(&p->descendants);
+}
+
+void st_process_close_output(struct st_process *p)
+{
+    st_fd_close(&p->fds[OUT]);
 }
 
 int st_process_output_fd(const struct st_process *p)
@@ -318,8 +357,16 @@ int st_process_output_fd(const struct st_process *p)
     return p->fds[OUT];
 }
 
-void st_process_stop(const struct st_process *p, bool force)
+void st_process_stop(struct st_process *p, bool force)
 {
+    if (p->joins_job) {
+        if (force)
+            st_descendants_kill(&p->descendants);
+        else
+            (void)st_descendants_signal(&p->descendants, ST_ANY_GROUP, SIGTERM);
+        return;
+    }
+
     /* If the id of a process that has ended is in use again, so is that of its group. */
     bool is_reused = p->ended && kill(p->id, 0) == 0;
     if (!p->ended || (p->kind == ST_PROCESS_COMMAND && !is_reused))
@@ -333,8 +380,11 @@ void st_process_stop(const struct st_process *p, bool force)
 
 /* An orphan stays in its group until process 1 reaps it, which that of a container may never do. And
  * bubblewrap always leaves one. */
-bool st_process_group_lives(const struct st_process *p)
+bool st_process_group_lives(struct st_process *p)
 {
+    if (p->joins_job)
+        return st_descendants_signal(&p->descendants, ST_ANY_GROUP, 0);
+
     bool has_member = kill(-p->id, 0) == 0 && !st_process_group_has_only_zombies((uint32_t)p->id);
     return has_member || st_marked_live(p->mark);
 }
@@ -422,7 +472,10 @@ void st_process_finish(struct st_process *p)
         st_watchdog_end(p->watchdog);
     if (p->orphan_guard.pid > 0)
         st_watchdog_end(&p->orphan_guard);
-    if (p->kind == ST_PROCESS_COMMAND) {
+    if (p->joins_job) {
+        p->forwarded = st_job_end(&p->descendants, p->signal);
+        st_descendants_release(&p->descendants);
+    } else if (p->kind == ST_PROCESS_COMMAND) {
         command_group = 0;
         st_on_end_signals(NULL);
         p->forwarded = forwarded;

@@ -14,7 +14,7 @@ enum st_process_kind {
      * If it cannot be executed, its status is 127. */
     ST_PROCESS_DETACHED,
     /* A user's command. Has its own process group, and our standard input unless that is a
-     * terminal. Gets the signals that ask us to end. Only one runs at a time. */
+     * terminal. Gets the signals that ask us to end. Only one runs at a time. See also `joins_job`. */
     ST_PROCESS_COMMAND,
 };
 
@@ -25,9 +25,12 @@ struct st_process {
     const char *const *environment[2]; /* NAME=VALUE sets; NAME and PREFIX* remove */
     const char *dir;                   /* NULL: here */
     struct st_str input;
-    bool keep_input;         /* its input stays open after `input`, until st_process_finish() */
-    bool kill_orphan;        /* if we die, a detached process gets SIGKILL */
-    int inherit_fd;          /* if above 0, it stays open in the program */
+    bool keep_input;  /* its input stays open after `input`, until st_process_finish() */
+    bool kill_orphan; /* if we die, a detached process gets SIGKILL */
+    int inherit_fd;   /* if above 0, it stays open in the program */
+    /* A command is part of the caller's job instead (shell_job.h), and its descendants stand for its process
+     * group. Where other processes cannot be seen, the start clears this. */
+    bool joins_job;
     bool closes_other_files; /* it inherits only the standard streams; for a detached process */
     /* With one from st_mark_new(), all its descendants count as its process group. 0: it inherits ours. */
     uint64_t mark;
@@ -50,6 +53,7 @@ struct st_process {
     bool ended;
     int silent_ms; /* how long the last steps have waited in vain */
     int fds[4];    /* our ends of its three streams, and st_os_process_fd(); -1: closed */
+    struct st_descendants descendants; /* with `joins_job` */
     struct st_watchdog orphan_guard; /* ends a detached process if we die, unless the kernel does */
 };
 
@@ -66,11 +70,13 @@ bool st_process_start(struct st_process *p);
 void st_process_step(struct st_process *p, int ms);
 /* For a caller that waits for several things: readable when a step has standard output to pass on. */
 int st_process_output_fd(const struct st_process *p);
+/* Stops reading its standard output, so that its next write meets a broken pipe. */
+void st_process_close_output(struct st_process *p);
 bool st_process_ended(struct st_process *p);
 /* Asks its process group to end, or kills it. Not for ST_PROCESS_PLAIN. */
-void st_process_stop(const struct st_process *p, bool force);
+void st_process_stop(struct st_process *p, bool force);
 /* Whether its process group still has a living member, even after its own end. */
-bool st_process_group_lives(const struct st_process *p);
+bool st_process_group_lives(struct st_process *p);
 /* Whether a signal that asks us to end has been passed on to the running command. */
 bool st_process_was_asked_to_end(void);
 /* Waits for its end and releases it. Does not wait for descendants that keep its streams open. */

@@ -6,9 +6,6 @@
 
 /* The highest bit of each mark, which keeps it apart from any real limit, and from "unlimited". */
 #define MARK_BIT (UINT64_C(1) << 61)
-/* A process may fork while we kill, so we look again. But one that waits for a disk may never end. */
-#define KILL_ROUNDS_MAX 100
-#define KILL_PAUSE_MS   5
 
 struct mark_sweep {
     uint64_t mark;
@@ -58,6 +55,6 @@ void st_marked_ask_to_end(uint64_t mark, pid_t asked_group)
 
 void st_marked_kill(uint64_t mark)
 {
-    for (int round = 0; round < KILL_ROUNDS_MAX && signal_marked(mark, SIGKILL, 0); round++)
-        st_sleep_ms(KILL_PAUSE_MS);
+    for (int round = 0; round < ST_KILL_ROUNDS_MAX && signal_marked(mark, SIGKILL, 0); round++)
+        st_sleep_ms(ST_KILL_PAUSE_MS);
 }

@@ -7,6 +7,7 @@
 
 #include <fcntl.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -35,23 +36,29 @@ static enum told hear(uint64_t *until_ms)
     return TOLD_TIME;
 }
 
-static bool lives(pid_t group)
+/* Returns whether the command's group has a member. */
+static bool signal_group(const struct st_watchdog *g, pid_t group, int number)
 {
-    return kill(-group, 0) == 0 || errno == EPERM;
+    if (g->descendants != NULL)
+        return st_descendants_signal(g->descendants, ST_ANY_GROUP, number);
+    return kill(-group, number) == 0 || errno == EPERM;
 }
 
-static void end_group(pid_t group, uint64_t mark, uint64_t kill_ms, bool orphan)
+static void end_group(const struct st_watchdog *g, pid_t group, uint64_t kill_ms, bool orphan)
 {
-    uint64_t ignored;
-    kill(-group, SIGTERM);
-    kill(-group, SIGCONT); /* a stopped process handles no signal */
-    st_marked_ask_to_end(mark, group);
+    /* If the machine has slept through the term, another holder may be at work. So nothing may resume. */
+    if (st_clock_ms(ST_CLOCK_BOOT) < kill_ms) {
+        (void)signal_group(g, group, SIGTERM);
+        (void)signal_group(g, group, SIGCONT); /* a stopped process handles no signal */
+        st_marked_ask_to_end(g->mark, group);
+    }
 
     /* Once the group is empty, its id may pass to another. */
+    uint64_t ignored;
     bool has_group = true;
     while (st_clock_ms(ST_CLOCK_BOOT) < kill_ms) {
-        has_group = has_group && lives(group);
-        if (!has_group && !st_marked_live(mark))
+        has_group = has_group && signal_group(g, group, 0);
+        if (!has_group && !st_marked_live(g->mark))
             return;
 
         struct pollfd p = {.fd = orphan ? -1 : 0, .events = POLLIN};
@@ -62,14 +69,17 @@ static void end_group(pid_t group, uint64_t mark, uint64_t kill_ms, bool orphan)
             return;
         orphan = told == TOLD_DEATH;
     }
-    if (has_group)
+    if (g->descendants != NULL)
+        st_descendants_kill(g->descendants);
+    else if (has_group)
         kill(-group, SIGKILL);
-    st_marked_kill(mark);
+    st_marked_kill(g->mark);
 }
 
-static void watch(pid_t group, uint64_t mark, uint64_t until_ms, uint64_t grace_ms)
+static void watch(const struct st_watchdog *g, pid_t group)
 {
     const enum st_clock_kind clock = ST_CLOCK_BOOT;
+    uint64_t until_ms = g->until_ms;
     enum told told = TOLD_NOTHING;
     while (told != TOLD_DEATH && st_clock_ms(ST_CLOCK_BOOT) < until_ms) {
         told = st_os_wait_until(0, clock, until_ms) ? hear(&until_ms) : TOLD_NOTHING;
@@ -77,8 +87,7 @@ static void watch(pid_t group, uint64_t mark, uint64_t until_ms, uint64_t grace_
             return;
     }
     uint64_t kill_ms = st_clock_ms(ST_CLOCK_BOOT) + ST_COMMAND_GRACE_MS;
-    end_group(group, mark, kill_ms < until_ms + grace_ms ? kill_ms : until_ms + grace_ms,
-              told == TOLD_DEATH);
+    end_group(g, group, MIN(kill_ms, until_ms + g->grace_ms), told == TOLD_DEATH);
 }
 
 static int note_highest(void *arg, const char *name)
@@ -113,7 +122,8 @@ static void become(int from, pid_t group, const struct st_watchdog *g)
     if (dup2(from, 0) < 0 || dup2(null, 1) < 0 || dup2(null, 2) < 0)
         _exit(1);
     st_close_other_files();
-    watch(group, g->mark, g->until_ms, g->grace_ms);
+    (void)send(0, "r", 1, MSG_NOSIGNAL);
+    watch(g, group);
     _exit(0);
 }
 
@@ -131,9 +141,15 @@ bool st_watchdog_start(struct st_watchdog *g, pid_t group)
     }
     close(fds[0]);
     g->fd = fds[1];
-    if (g->pid < 0)
+    if (g->pid < 0) {
         st_fd_close(&g->fd);
-    return g->pid > 0;
+        return false;
+    }
+
+    /* Until it has its own session, Ctrl-Z would stop it too. */
+    char ready;
+    ST_RETRY(read(g->fd, &ready, 1));
+    return true;
 }
 
 static void tell(struct st_watchdog *g, uint64_t value)

@@ -12,20 +12,19 @@
 #ifndef ST_WATCHDOG_H
 #define ST_WATCHDOG_H
 
-#include <stdbool.h>
-#include <stdint.h>
-#include <sys/types.h>
+#include "base/os/descendants.h"
 
 /* Between asking a command to end and killing it. Milliseconds: enough to remove a temporary
  * file. */
 #define ST_COMMAND_GRACE_MS 5000
 
 struct st_watchdog {
-    uint64_t until_ms; /* in: when it asks the group to end */
-    uint64_t grace_ms; /* in: how much later it kills the group */
-    uint64_t mark;     /* in: of the command; see process_mark.h; 0: none */
-    pid_t pid;         /* of the watchdog */
-    int fd;            /* to the watchdog; it closes if the wrapper dies */
+    uint64_t until_ms;                  /* in: when it asks the group to end */
+    uint64_t grace_ms;                  /* in: how much later it kills the group */
+    uint64_t mark;                      /* in: of the command; see process_mark.h; 0: none */
+    struct st_descendants *descendants; /* in: these stand for the group; may be NULL */
+    pid_t pid;                          /* of the watchdog */
+    int fd;                             /* to the watchdog; it closes if the wrapper dies */
 };
 
 /* False with errno. */

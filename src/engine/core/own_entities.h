@@ -115,6 +115,10 @@
 #define ST_RELEASED_RECORD_KEY "strata:records"
 /* The key of the note by which a grant or release names the files of its lock or key. */
 #define ST_GRANT_FILES_KEY "strata:files"
+/* The key of the note by which a grant names the further files that its lock depends on. */
+#define ST_FURTHER_FILES_KEY "strata:further-files"
+/* The key of the note by which the request for a key gives the portable form of its parameters. */
+#define ST_PORTABLE_KEY "strata:portable"
 
 /* --- the table -------------------------------------------------------------------------------- */
 

@@ -10,6 +10,7 @@
 #include "api/internal/ephemeral_clone.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/sandbox_relay.h"
+#include "base/os/shell_job.h"
 #include "frontends/cli/commands.h"
 #include "frontends/cli/common/client_paths.h"
 #include "frontends/cli/common/secret_review.h"
@@ -131,6 +132,7 @@ int main(int argc, char **argv)
         st_relay_serve((int)strtol(argv[2], NULL, 10));
 
     cli_streams_guard();
+    st_job_note_signals();
     st_keep_exit_codes();
     st_background_set_program(st_program_path);
     int status;
@@ -164,5 +166,6 @@ int main(int argc, char **argv)
     st_arena_reset(&c.texts);
     strata_close(c.s);
     cli_streams_end();
+    st_job_end_if_interrupted();
     return status;
 }

@@ -1,5 +1,6 @@
 #include "runner/host/child.h"
 
+#include "base/os/shell_job.h"
 #include "base/util/alloc.h"
 
 #include <errno.h>
@@ -10,7 +11,8 @@
 
 struct child_term child_term_begin(uint64_t term_ms, uint64_t left_ms)
 {
-    return (struct child_term){term_ms, st_clock_ms(ST_CLOCK_BOOT) + left_ms - term_ms / 10, false};
+    return (struct child_term){.ms = term_ms,
+                               .until_ms = st_clock_ms(ST_CLOCK_BOOT) + left_ms - term_ms / 10};
 }
 
 uint64_t child_term_end_ms(const struct child_term *term)
@@ -20,6 +22,7 @@ uint64_t child_term_end_ms(const struct child_term *term)
 
 void child_term_renewed(struct child_term *term, int code, uint64_t asked_ms)
 {
+    term->is_unsure = false;
     if (code == STRATA_OK)
         term->until_ms = asked_ms + term->ms - term->ms / 10;
     term->lost |= code == STRATA_CONFLICT || st_clock_ms(ST_CLOCK_BOOT) >= term->until_ms;
@@ -71,6 +74,10 @@ static void take(void *arg, int stream, struct st_str bytes)
     size_t room = c->keep - kept->n;
     st_buf_add(kept, bytes.p, bytes.n < room ? bytes.n : room);
     c->cut |= bytes.n > room || kept->failed;
+
+    /* Neither a reader nor the record wants more, and a command such as `yes` ends only by a broken pipe. */
+    if (c->process.joins_job && stream == 1 && c->output_error == EPIPE && bytes.n > room)
+        st_process_close_output(&c->process);
 }
 
 static bool must_stop(const struct child *c, bool ended)
@@ -91,6 +98,10 @@ static void supervise(strata *s, struct child *c, struct st_process *p, uint64_t
         ended = st_process_ended(p);
         uint64_t now = st_clock_ms(ST_CLOCK_BOOT);
         c->timed_out = c->timeout_ms != 0 && now - start >= c->timeout_ms;
+        if (c->term != NULL && st_job_has_resumed()) {
+            c->term->is_unsure = true;
+            next_tick = now;
+        }
         uint64_t guarded_ms = c->term != NULL ? c->term->until_ms : 0;
         if (c->tick != NULL && now >= next_tick && (!ended || asked_ms != 0) &&
             !must_stop(c, false)) {

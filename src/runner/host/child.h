@@ -3,7 +3,8 @@
  *
  * The child gets a process group of its own, standard input only if that is no terminal, and one
  * descriptor that stays open in all its descendants. Its output is passed on, and its beginning
- * kept. With a term it has a watchdog (base/os/watchdog.h).
+ * kept. With a term it has a watchdog (base/os/watchdog.h). With process.joins_job, it shares our
+ * process group and terminal.
  */
 #ifndef ST_HOST_CHILD_H
 #define ST_HOST_CHILD_H
@@ -18,6 +19,7 @@ struct child_term {
     uint64_t ms;
     uint64_t until_ms; /* when the command is asked to stop: a tenth of the term before its end */
     bool lost;
+    bool is_unsure; /* this process was stopped, so the next tick comes at once, and has to renew */
 };
 
 struct child_term child_term_begin(uint64_t term_ms, uint64_t left_ms);

@@ -128,6 +128,19 @@ class Leases(RemoteWorld):
         self.assertEqual(len(self.marked("began")), len(jobs))
 
 
+class Wrapping(RemoteWorld):
+    def test_a_lock_of_an_ancestor_fails_at_once(self) -> None:
+        done = self.job("lock", "db", "--", "sh", "-c", '"$STRATA" lock db --wait 1h -- true', status=115)
+        self.assertIn(b"held by an ancestor", done.stderr)
+
+    def test_paths_in_the_home_count_from_there(self) -> None:
+        for user in "ann", "bob":
+            home = self.marks / user
+            home.mkdir()
+            done = self.job("once", "--key", "brief", "--", "echo", f"{home}/send", env={"HOME": str(home)})
+            self.assertIn(b"/ann/send", done.stdout)
+
+
 class Work(RemoteWorld):
     def test_the_command_gets_its_task_and_leaves_a_checkpoint_and_a_result(self) -> None:
         self.local("add", "parser", "--key", "p", "--data", "details", "--attempts", "2")

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# dead_holders.bats - if the holder of a lock that is named after a file dies, that file is in doubt.
+# dead_holders.bats - if the holder of a lock dies, each file that the lock depends on is in doubt.
 # shellcheck disable=SC2016,SC2154
 
 load ../../support/helpers
@@ -89,7 +89,7 @@ await_refusal() { # await_refusal LOCK
     gives 1 under new.txt b 'cat new.txt'
 }
 
-@test "any other lock just expires" {
+@test "a lock that depends on no shared file just expires" {
     put a/.gitignore ignored.txt
     begin
     for lock in ignored.txt example.org; do
@@ -98,8 +98,39 @@ await_refusal() { # await_refusal LOCK
     for lock in ignored.txt example.org; do
         gives "" under $lock b true --wait 30s
     done
+}
 
+@test "a file that has changed during the last grants is in doubt too" {
+    begin
     gives 1 locked a "$COUNT"
-    die_under numbers true
-    gives 2 locked b "$COUNT" --wait 30s
+    die_under numbers "$COUNT"
+    eventually await_refusal numbers
+    refuses "count.txt (on a: fencing token " numbers b
+    refuses "is in doubt" count.txt b
+    syncs a
+    gives 3 locked b "$COUNT"
+}
+
+@test "so is the holder's input, unless its name is private" {
+    begin
+    put a/.env private
+    die_under secrets true <a/.env
+    die_under numbers "$COUNT" <a/count.txt
+    eventually await_refusal count.txt
+    run -0 git -C hub log -p "$LEDGER_REF"
+    has "$output" "$(echo count.txt | base64)"
+    hasnt "$output" "$(echo .env | base64)"
+    syncs a
+    gives 2 under count.txt b "$COUNT"
+}
+
+@test "a grant that its machine gives back does not end the doubt" {
+    put a/input.txt 0
+    begin
+    echo 5 >a/input.txt
+    echo 7 >b/input.txt
+    syncs a b a
+    die_under count.txt "echo $TOKEN >>count.txt"
+    refuses "has an open conflict" count.txt a --wait 1s <a/input.txt
+    refuses "is in doubt" count.txt b
 }

@@ -286,3 +286,20 @@ except strata.StrataError as error: print(error.code)'
         same $(($(pushes) - before)) 2
     done
 }
+
+@test "an open conflict stops a command whose lock names the file, or whose input it is" {
+    begin
+    gives 1 locked a "$COUNT"
+    syncs b
+    echo 5 >a/count.txt
+    echo 7 >b/count.txt
+    syncs a b a
+    refuses "count.txt (here: concurrent edits), which has an open conflict" count.txt a
+    refuses "has an open conflict" other b <b/count.txt
+    try 116 -C b once --key report -- cat <b/count.txt
+    gives "" locked a true
+
+    echo 8 >a/count.txt
+    gives 9 under count.txt a "$COUNT"
+    gives 10 under count.txt b "$COUNT"
+}

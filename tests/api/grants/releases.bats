@@ -95,3 +95,56 @@ lost_race() {
     try 116 lock numbers -- true
     has "$stderr" "depends on key.md (on a: "
 }
+
+has_refused() { [ "$(wc -l <refusals)" -ge "$1" ]; }
+
+@test "a refused release is retried with growing pauses" {
+    begin
+    rmdir a/.git/strata/strong/git/background.lock
+    hub_checks "[ ! -e '$TOP/full' ] || { date +%s >>'$TOP/refusals'; echo Repository is over its size quota; }"
+    run -0 locked a 'touch ../full'
+    : >refusals
+    patiently has_refused 3
+    [ $(($(sed -n 3p refusals) - $(sed -n 1p refusals))) -ge 5 ]
+
+    rm full
+    syncs a
+    gives "" locked b true --wait 30s
+}
+
+report() { # report FOLDER [OPTION...]: prints nearly 4 MB
+    strata -C "$1" once --key report "${@:2}" -- seq 600000
+}
+
+@test "the longest output takes four pushes" {
+    begin
+    before=$(pushes)
+    report a >first
+    same "$(($(pushes) - before))" 4
+    report b | cmp - first
+}
+
+@test "a long output outlasts an outage, and a short refusal" {
+    begin_with_clock
+    on_next_pushes push push "$OUTAGE" "$OUTAGE" "$OUTAGE" "echo 'remote: error: over quota' >&2; echo 'fatal: HTTP 403' >&2; exit 128"
+    report a >first
+    same "$(ls shim/scripts)" ""
+    report b | cmp - <(seq 600000)
+}
+
+@test "if the host limits the size of a push, the parts go one by one" {
+    begin
+    git -C hub config receive.maxInputSize 150k
+    long=(once --key report -- seq 150000)
+    strata -C a "${long[@]}" >first
+    strata -C b "${long[@]}" | cmp - first
+}
+
+@test "an output that the host keeps declining is no success" {
+    begin_with_clock
+    hub_checks "git show \$new:batch | grep -q strata:text:output && { pass_time 20; echo Push cannot contain secrets; }"
+    run -113 --separate-stderr report a
+    same "${#lines[@]}" 600000
+    has "$stderr" "report has run (exit code 0), but its output could not be saved"
+    run -113 report b
+}

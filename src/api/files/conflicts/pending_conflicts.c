@@ -32,6 +32,18 @@ static enum st_code read_conflicts(struct st_tracked *t, struct st_buf *notes)
     return code == ST_OK ? st_file_merge_read(t, notes) : code;
 }
 
+bool st_file_has_conflict(strata *s, const char *path)
+{
+    if (st_lib_begin(s) != STRATA_OK)
+        return false;
+
+    struct st_tracked t = st_tracked_begin_unlisted(s, path);
+    bool has_conflict = read_conflicts(&t, NULL) == ST_OK && t.conflicts.count > 0;
+    st_tracked_end(&t);
+    st_lib_end(s);
+    return has_conflict;
+}
+
 /* --- the files to look at --------------------------------------------------------------------- */
 
 struct tracked_conflict_search {

@@ -5,6 +5,9 @@
 #include "api/files/versions/tracked.h"
 #include "api/internal/file_conflicts.h"
 
+/* Not within a read. If the file cannot be read, the update of the files says so. */
+bool st_file_has_conflict(strata *s, const char *path);
+
 /* Within a read. */
 
 /* Whether the functions below are in charge of a pending row. */

@@ -37,15 +37,27 @@ static bool is_recorded(strata *s, const char *path)
     return st_files_stamp(s, path, &stamp) == ST_TYPE_MISSING || st_path_is_excepted(s, path);
 }
 
-static void settle_if_own(void *arg, const struct st_dead_holder *holder)
+static bool are_recorded(strata *s, struct st_str files)
+{
+    char path[ST_PATH_SIZE];
+    while (files.n > 0) {
+        struct st_str line = st_take_until(&files, '\n');
+        st_format_whole(path, sizeof path, "%.*s", (int)line.n, line.p);
+        if (!is_recorded(s, path))
+            return false;
+    }
+    return true;
+}
+
+static void settle_if_own(void *arg, const struct st_guard *holder)
 {
     strata *s = arg;
-    if (!st_ledger_is_own(s->ledger, holder->machine) ||
+    if (!holder->is_dead || !st_ledger_is_own(s->ledger, holder->machine) ||
         st_dead_holder_is_settled(s, holder->token))
         return;
 
     int code = strata_files_update(s, STRATA_FILES_EDITS | ST_FILES_AWAIT_LOCK, NULL);
-    if (code != STRATA_OK || !is_recorded(s, holder->path))
+    if (code != STRATA_OK || !are_recorded(s, holder->files))
         return;
 
     char name[ATTRIBUTE_SIZE];
@@ -63,5 +75,5 @@ void st_dead_holders_settle(strata *s)
     ST_ENTER_VOID(s);
     bool has_files = st_files_are_tracked(s) && st_files_find(s) && st_files_is_main_worktree(s);
     if (has_files && !s->files->is_locked && st_lib_ledger_open_writable(s) == STRATA_OK)
-        (void)st_dead_holder_each(s->ledger, settle_if_own, s);
+        (void)st_guard_each(s->ledger, settle_if_own, s);
 }

@@ -1,7 +1,7 @@
 /*
- * dead_holders.h - the holders of locks that have died with a shared file.
+ * dead_holders.h - the holders of locks that have died with shared files.
  *
- * Such a holder may have changed the file, and no release has carried that. Only its machine can tell. So that
+ * Such a holder may have changed any file that its lock depends on, and no release has carried that. Only its machine can tell. So that
  * machine records its edits, and then sets the attribute "recorded-<fencing token>" of ST_REPLICAS_ENTITY.
  * A replica's records arrive in order, so whoever has that attribute has the edits.
  */

@@ -138,8 +138,9 @@ enum st_code st_released_records_read(struct st_ledger *s, struct st_vector *out
 
 /* --- the files of locks and keys -------------------------------------------------------------- */
 
-#define GUARD_PREFIX "Mg"
-#define FILES_PREFIX "Mf"
+#define GUARD_PREFIX   "Mg"
+#define FURTHER_PREFIX "Mn"
+#define FILES_PREFIX   "Mf"
 
 struct st_command st_grant_files_command(struct st_str grant, struct st_str text)
 {
@@ -149,22 +150,48 @@ struct st_command st_grant_files_command(struct st_str grant, struct st_str text
                                .result = text};
 }
 
-static bool find_files_note(const struct st_entry *e, struct st_buf *scratch, struct st_command *c)
+struct st_command st_further_files_command(struct st_str paths)
+{
+    return (struct st_command){
+        .kind = ST_CMD_DESCRIBE, .key = ST_STR(ST_FURTHER_FILES_KEY), .result = paths};
+}
+
+static bool find_note(const struct st_entry *e, const char *key, struct st_buf *scratch,
+                      struct st_command *c)
 {
     for (size_t i = 0; i < e->count; i++) {
         struct st_str line = st_entry_command(e, i);
         if (st_text_starts(line, "{\"op\":\"describe\"") &&
-            st_command_decode(line, scratch, c) == ST_OK &&
-            st_str_equal(c->key, ST_STR(ST_GRANT_FILES_KEY)))
+            st_command_decode(line, scratch, c) == ST_OK && st_str_equal(c->key, st_str_of(key)))
             return true;
     }
     return false;
 }
 
-static struct st_buf *guard_key(struct st_ledger *s, struct st_str lock)
+static struct st_buf *guard_key(struct st_ledger *s, const char *prefix, struct st_str lock,
+                                uint64_t machine)
 {
-    st_row_add_u64(note_key(s, GUARD_PREFIX, lock), s->rules.machine);
+    st_row_add_u64(note_key(s, prefix, lock), machine);
     return &s->key;
+}
+
+static enum st_code guard_put(struct st_ledger *s, const char *prefix, struct st_str lock,
+                              uint64_t token, struct st_str text)
+{
+    struct st_buf *row = &s->rules.value;
+    st_buf_reset(row);
+    st_buf_add_varint(row, token);
+    st_row_add_name(row, text);
+    return st_kv_put(s->rules.kv, guard_key(s, prefix, lock, s->rules.machine), row);
+}
+
+static enum st_code guard_remove(struct st_ledger *s, struct st_str lock)
+{
+    enum st_code code =
+        st_kv_mark(s->rules.kv, guard_key(s, GUARD_PREFIX, lock, s->rules.machine), false);
+    if (code != ST_OK)
+        return code;
+    return st_kv_mark(s->rules.kv, guard_key(s, FURTHER_PREFIX, lock, s->rules.machine), false);
 }
 
 /* For a command that has succeeded. */
@@ -178,19 +205,21 @@ static enum st_code note_files(struct st_ledger *s, const struct st_entry *e,
 
     ST_AUTO(st_buf_release) struct st_buf scratch = st_buf_new();
     struct st_command note;
-    enum st_code code = releases ? st_kv_mark(s->rules.kv, guard_key(s, c->key), false) : ST_OK;
-    if (code != ST_OK || !find_files_note(e, &scratch, &note))
+    enum st_code code = releases ? guard_remove(s, c->key) : ST_OK;
+    if (code != ST_OK || !find_note(e, ST_GRANT_FILES_KEY, &scratch, &note))
         return code;
 
-    struct st_buf *row = &s->rules.value;
-    st_buf_reset(row);
     if (!acquires) {
+        struct st_buf *row = &s->rules.value;
+        st_buf_reset(row);
         st_buf_add_str(row, note.result);
         return st_kv_put(s->rules.kv, note_key(s, FILES_PREFIX, note.evidence), row);
     }
-    st_buf_add_varint(row, token);
-    st_row_add_name(row, note.result);
-    return st_kv_put(s->rules.kv, guard_key(s, c->key), row);
+
+    code = guard_put(s, GUARD_PREFIX, c->key, token, note.result);
+    if (code != ST_OK || !find_note(e, ST_FURTHER_FILES_KEY, &scratch, &note))
+        return code;
+    return guard_put(s, FURTHER_PREFIX, c->key, token, note.result);
 }
 
 enum st_code st_grant_files_read(struct st_ledger *s, struct st_str grant, struct st_buf *out)
@@ -210,40 +239,85 @@ static enum st_code copy_guard(void *rows, struct st_str key, struct st_str row)
     return ST_OK;
 }
 
-static bool still_holds(struct st_ledger *s, struct st_str lock, uint64_t token)
+/* Completes a guard that has the texts of its own row. Appends its files, of which it gets only the size. */
+static void complete_guard(struct st_ledger *s, struct st_guard *guard, struct st_buf *files)
 {
     struct st_lease lease;
-    if (st_ledger_peek(s) != ST_OK)
-        return true;
+    struct st_str lock = st_str_of(guard->lock), row, paths;
+    guard->is_dead = st_lease_read(&s->rules, ST_LEASE_LOCK, lock, &lease) != ST_OK ||
+                     lease.token != guard->token || !st_ledger_lease_holds(s, &lease);
 
-    bool holds = st_lease_read(&s->rules, ST_LEASE_LOCK, lock, &lease) == ST_OK &&
-                 lease.token == token && st_ledger_lease_holds(s, &lease);
-    st_ledger_end(s);
-    return holds;
+    uint64_t token;
+    size_t before = files->n;
+    if (guard->path[0] != '\0')
+        st_buf_printf(files, "%s\n", guard->path);
+    if (note_get(s, guard_key(s, FURTHER_PREFIX, lock, guard->machine), &row) == ST_OK &&
+        st_take_varint(&row, &token) && token == guard->token && st_row_take_name(&row, &paths))
+        st_buf_add_str(files, paths);
+    guard->files.n = files->n - before;
 }
 
-enum st_code st_dead_holder_each(struct st_ledger *s,
-                                 void (*visit)(void *arg, const struct st_dead_holder *holder),
-                                 void *arg)
+static void read_guards(struct st_ledger *s, struct st_str rows, struct st_buf *guards,
+                        struct st_buf *files)
 {
-    ST_AUTO(st_buf_release) struct st_buf rows = st_buf_new();
+    struct st_guard guard = {0};
+    struct st_str lock, path;
+    while (st_row_take_name(&rows, &lock) && st_row_take_u64(&rows, &guard.machine) &&
+           st_take_varint(&rows, &guard.token) && st_row_take_name(&rows, &path)) {
+        guard.lock = lock.p;
+        guard.path = path.p;
+        complete_guard(s, &guard, files);
+        st_buf_add(guards, &guard, sizeof guard);
+    }
+}
+
+enum st_code st_guard_each(struct st_ledger *s,
+                           void (*visit)(void *arg, const struct st_guard *guard), void *arg)
+{
+    ST_AUTO(st_buf_release)
+    struct st_buf rows = st_buf_new(),
+                  guards = st_buf_new(), files = st_buf_new();
     enum st_code code = st_ledger_peek(s);
     if (code != ST_OK)
         return code;
 
     const struct st_kv *kv = s->rules.kv;
     code = kv->scan(kv->ctx, ST_STR(GUARD_PREFIX), ST_STR(""), copy_guard, &rows);
+    read_guards(s, st_buf_str(&rows), &guards, &files);
     st_ledger_end(s);
+    if (rows.failed || guards.failed || files.failed)
+        return ST_NO_MEMORY;
 
-    struct st_dead_holder holder;
-    struct st_str rest = st_buf_str(&rows), lock, path;
-    while (st_row_take_name(&rest, &lock) && st_row_take_u64(&rest, &holder.machine) &&
-           st_take_varint(&rest, &holder.token) && st_row_take_name(&rest, &path)) {
-        holder.path = path.p;
-        if (!still_holds(s, lock, holder.token))
-            visit(arg, &holder);
+    struct st_str rest = st_buf_str(&files);
+    struct st_guard *list = (void *)guards.p;
+    for (size_t i = 0; i < guards.n / sizeof *list; i++) {
+        list[i].files = st_take_front(&rest, list[i].files.n);
+        visit(arg, &list[i]);
     }
-    return rows.failed ? ST_NO_MEMORY : code;
+    return code;
+}
+
+/* --- portable parameters ---------------------------------------------------------------------- */
+
+struct st_command st_portable_command(uint64_t parameters, uint64_t portable)
+{
+    return (struct st_command){.kind = ST_CMD_DESCRIBE,
+                               .key = ST_STR(ST_PORTABLE_KEY),
+                               .parameters = {parameters, portable}};
+}
+
+static struct st_buf *portable_key(struct st_ledger *s, uint64_t parameters, uint64_t portable)
+{
+    st_buf_reset(&s->key);
+    st_buf_add_text(&s->key, "Mp");
+    st_row_add_u64(&s->key, parameters);
+    st_row_add_u64(&s->key, portable);
+    return &s->key;
+}
+
+bool st_portable_is_noted(struct st_ledger *s, uint64_t parameters, uint64_t portable)
+{
+    return note_get(s, portable_key(s, parameters, portable), &(struct st_str){0}) == ST_OK;
 }
 
 /* --- jobs ------------------------------------------------------------------------------------- */
@@ -302,6 +376,10 @@ enum st_code st_notes_apply(struct st_ledger *s, const struct st_entry *e, uint6
     enum st_code code = st_due_apply(s, c, result);
     if (code == ST_OK && names_record(c) && result->verdict != ST_VERDICT_SEALED)
         return note_released_record(s, c);
+
+    bool is_portable = c->kind == ST_CMD_DESCRIBE && st_str_equal(c->key, ST_STR(ST_PORTABLE_KEY));
+    if (code == ST_OK && is_portable && result->verdict != ST_VERDICT_SEALED)
+        return st_kv_mark(s->rules.kv, portable_key(s, c->parameters[0], c->parameters[1]), true);
     if (code == ST_OK && result->verdict == ST_VERDICT_DONE)
         code = note_files(s, e, c, result->token);
     if (code != ST_OK || (result->verdict != ST_VERDICT_DONE && result->verdict != ST_VERDICT_SAME))

@@ -4,6 +4,8 @@
  *   'M' kind name 0   token run off-position job: the last grant of an operation or a lock to a job
  *   'M' 'r' replica 0 a dot as text: the last record that a release of this replica has named
  *   'M' 'g' lock 0 machine   token and path: a grant that guards this file, until its machine releases it
+ *   'M' 'n' lock 0 machine   token and paths, each with a newline: the further files of that grant
+ *   'M' 'p' parameters portable   nothing: a command with the first hash has had the second on some machine
  *   'M' 'f' grant 0   the text of the last release's note on the files of that lock or key
  *   'W' key 0         a hash of the parameters, and the exit code: a committed operation that was pruned
  *
@@ -36,15 +38,26 @@ struct st_command st_grant_files_command(struct st_str grant, struct st_str text
 /* Within a read: appends the text that a release has last noted. ST_NOT_FOUND: none has. */
 enum st_code st_grant_files_read(struct st_ledger *s, struct st_str grant, struct st_buf *out);
 
-/* A holder of a lock that guards a file. Its machine has not released the lock, and yet has it no longer. */
-struct st_dead_holder {
-    const char *path;
+/* The same for the further files of a request for a lock. It counts only beside the first command. */
+struct st_command st_further_files_command(struct st_str paths);
+
+/* The grant of a lock that guards files. Its machine has not released it. */
+struct st_guard {
+    const char *lock;
+    const char *path;    /* that the lock is named after; "": none */
+    struct st_str files; /* that one and the further ones, each with a newline */
     uint64_t machine, token;
+    bool is_dead; /* the holder has the lock no longer */
 };
-/* Not within a read. The visitor borrows the holder, and may read the ledger. */
-enum st_code st_dead_holder_each(struct st_ledger *s,
-                                 void (*visit)(void *arg, const struct st_dead_holder *holder),
-                                 void *arg);
+/* Not within a read. The visitor borrows the guard, and may read the ledger. */
+enum st_code st_guard_each(struct st_ledger *s,
+                           void (*visit)(void *arg, const struct st_guard *guard), void *arg);
+
+/* The command by which the request for a key says that its parameters have this portable form. Each is the first half
+ * of a hash. */
+struct st_command st_portable_command(uint64_t parameters, uint64_t portable);
+/* Within a read: whether a request has said so. */
+bool st_portable_is_noted(struct st_ledger *s, uint64_t parameters, uint64_t portable);
 
 /* The next three work within a read, but not within a scan. */
 

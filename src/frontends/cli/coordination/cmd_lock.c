@@ -1,5 +1,6 @@
 /* cmd_lock.c - `lock NAME -- COMMAND`: the lock is held and renewed while the command lives. */
 #include "api/internal/front_files.h"
+#include "api/internal/inherited_grants.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/this_process.h"
 #include "frontends/cli/common/cli.h"
@@ -27,7 +28,8 @@ static void renew(void *arg)
     struct holding *h = arg;
     uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
     if (h->renewed_ms != 0) {
-        if (asked_ms < st_lease_renewal_ms(h->c->s, h->term.ms, h->renewed_ms))
+        bool is_due = asked_ms >= st_lease_renewal_ms(h->c->s, h->term.ms, h->renewed_ms);
+        if (!is_due && !h->term.is_unsure)
             return;
         h->renewed_ms = asked_ms;
     }
@@ -78,9 +80,14 @@ static int run_locked(struct cli *c, const strata_lock *lock, uint64_t ttl_ms, i
     if (is_strict && st_grants_warning_count(c->s) > 0)
         return refuse_stale_files(c, &h);
 
-    const char *const environment[] = {cli_format(c, "STRATA_FENCE=%" PRIu64, h.token), NULL};
+    const char *const environment[] = {
+        cli_format(c, "STRATA_FENCE=%" PRIu64, h.token),
+        cli_format(c, ST_INHERITED_GRANT "%" PRIu64 "=%s", h.token, c->args[0]), NULL};
     struct child child = {
-        .process = {.argv = c->args + 1, .environment = {environment}, .inherit_fd = run_fd},
+        .process = {.argv = c->args + 1,
+                    .environment = {environment},
+                    .inherit_fd = run_fd,
+                    .joins_job = true},
         .term = &h.term,
         .tick = renew,
         .tick_arg = &h,
@@ -110,6 +117,19 @@ static int run_locked(struct cli *c, const strata_lock *lock, uint64_t ttl_ms, i
                      "the lock %s was lost, so the command was stopped", c->args[0]);
 }
 
+/* A server cannot see our environment. So it is asked whether an inherited grant of this lock is still current. */
+static bool server_has_inherited(const char *name)
+{
+    for (const char *const *setting = st_process_environment(); *setting != NULL; setting++) {
+        uint64_t token;
+        bool is_inherited = sscanf(*setting, ST_INHERITED_GRANT "%" SCNu64, &token) == 1 &&
+                            st_grant_is_inherited(name, token);
+        if (is_inherited && reach_server_fence(name, token) == STRATA_OK)
+            return true;
+    }
+    return false;
+}
+
 static int cmd_lock(struct cli *c)
 {
     uint64_t ttl_ms = cli_ms(c, &opt_ttl, TTL_MS_DEFAULT), run = 0;
@@ -128,6 +148,10 @@ static int cmd_lock(struct cli *c)
             c, "--strict-files needs a replica; an agent with STRATA_URL has no shared files");
     if (cli_given(c, &opt_strict_files) && st_grants_be_strict(c->s) != STRATA_OK)
         return cli_fail(c, STRATA_UNAVAILABLE);
+
+    if (c->s == NULL && server_has_inherited(c->args[0]))
+        return cli_error(c, STRATA_TIMEOUT, ST_INHERITED_LOCK_HINT, ST_INHERITED_LOCK_ERROR,
+                         c->args[0]);
 
     ttl_ms = cli_ms(c, &opt_ttl, st_lease_default_ms(c->s, TTL_MS_DEFAULT));
     strata_lock lock;
@@ -152,25 +176,27 @@ const struct cli_command cli_lock_commands[] = {
      "run a command while holding a lock",
      "Strata renews the lock while the command runs. Unless you give --ttl, the lease lasts 30s, "
      "or 5m if the ledger is on a Git remote. "
-     "If a renewal comes too late, or Strata is killed, the command and its process group are "
-     "asked to stop. They are killed before the lease expires.\n\n"
+     "If a renewal comes too late, or Strata is killed, the command and its descendants are "
+     "asked to stop. They are killed before the lease expires. That also holds after Ctrl-Z, which "
+     "stops the renewals.\n\n"
      "The lock carries the shared files. Strata writes the received files before the command "
      "starts, and sends the command's edits with the release. So the command sees what earlier "
-     "holders have written, on any machine. To guard a file, name the lock after the file's path "
-     "from the top of the folder, so that all agents choose the same name.\n\n"
+     "holders have written, on any machine. To guard a file, name the lock after it. Any "
+     "path to a shared file names the same lock.\n\n"
      "A file cannot follow if it is on hold, is still open for writing, or is declined by the host. "
      "The command does not start if it depends on such a file: the lock is named after it, it is "
      "the standard input, or it changed during each of the lock's last three grants. Other files "
      "only give a warning. With --strict-files, each warning is an error.\n\n"
-     "If a holder dies, the file that names its lock is in doubt until that machine has synced. "
+     "If a holder dies, each file that its lock depends on is in doubt until that machine has "
+     "synced. "
      "A lock that is named after a file that is never shared, such as a database, works on one "
      "machine. In both cases, an operator can decide otherwise in `strata pending`.\n\n"
-     "A descendant that left the group keeps running. It can check STRATA_FENCE in its "
+     "A daemon, which has left the session, keeps running. It can check STRATA_FENCE in its "
      "environment, a token that only grows (see `strata help fence`).\n\n"
      "Without --wait, Strata waits for neither the lock nor a file. The exit code is the command's own, or one "
      "of these. 113: the command has run, but the lock was lost, or with --strict-files its changes "
-     "did not follow. 115: waiting timed out. 116: the command has not run, because the ledger is "
-     "unavailable, or a file is outdated.",
+     "did not follow. 115: waiting timed out, or an ancestor holds the lock. 116: the command has not "
+     "run, because the ledger is unavailable, or a file is outdated or has a conflict.",
      {{"strata lock deploy --wait 10s -- ./deploy.sh", "one at a time"},
       {"strata lock data/next-id.txt --wait 1m -- ./invoice.sh", "never with an outdated file"}},
      cmd_lock, CLI_WRAPS | CLI_AWAITS_WORK},

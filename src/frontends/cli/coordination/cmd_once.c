@@ -16,6 +16,7 @@
 #include "api/internal/front_files.h"
 #include "api/internal/git_remotes.h"
 #include "api/internal/giving_up.h"
+#include "api/internal/inherited_grants.h"
 #include "api/internal/ledger_home.h"
 #include "api/internal/once_keys.h"
 #include "api/internal/record_screen.h"
@@ -26,6 +27,7 @@
 #include "engine/privacy/secret_formats.h"
 #include "frontends/cli/common/typed_numbers.h"
 #include "frontends/cli/coordination/once_output.h"
+#include "frontends/cli/coordination/portable_arguments.h"
 #include "runner/host/child.h"
 
 #include <inttypes.h>
@@ -91,6 +93,8 @@ static const struct cli_option opt_run_term = {
 /* How long an executor that is cut off from its cluster keeps its result. Then a person is faster. */
 #define REPORT_PATIENCE_MS (10ull * 60 * 1000)
 #define REPORT_PAUSE_MS    500
+/* A result outlasts a refusal in this replica, but a long output does not. So that waits a little for its end. */
+#define REFUSAL_PATIENCE_MS 15000
 
 /* Cron calls only once in a period. So --per outlasts the restart of a host, or a laptop's search for a network. */
 #define PERIOD_PATIENCE_MS (5ull * 60 * 1000)
@@ -105,6 +109,7 @@ struct once {
     struct cli *c;
     const char *key;
     strata_op_request request;
+    uint64_t portable;       /* see st_op_begin_portable() */
     int class;               /* as the ledger has it: from the first caller */
     bool means_nothing[256]; /* by exit status */
     bool cost_unknown;       /* a spend has failed, and may or may not have paid */
@@ -121,7 +126,11 @@ struct once {
 
     /* Of our own run. */
     uint64_t token;
-    struct child_term term;   /* only with a server */
+    struct child_term term;        /* only with a server */
+    uint64_t ended_ms, refused_ms; /* on ST_CLOCK_AWAKE */
+    bool has_told_of_outage, has_told_of_move;
+    const char
+        *output_failure;      /* why its long output could not be saved; NULL: nothing has failed */
     bool came_late;           /* the term was over when the grant arrived */
     struct st_pathname input; /* see st_input_path() */
 };
@@ -169,6 +178,52 @@ static void read_nothing(struct once *o, char *list)
         cli_usage(o->c, "exit code 0 always means that the action happened");
 }
 
+/* --- trouble after the command's end ---------------------------------------------------------- */
+
+/* Strata's own refusal does not count: it may only be the moment between a new URL and its approval. */
+static bool host_refuses(strata *s)
+{
+    struct st_git_refusal refusal = st_remote_ledger_refusal(s);
+    return refusal.since_ms != 0 && !st_git_refusal_is_own(&refusal);
+}
+
+/* After a request to record the command's end. True: a shared ledger has not answered, and the caller is to ask again. */
+static bool pause_before_retry(struct once *o, int code, uint64_t refusal_patience_ms)
+{
+    struct cli *c = o->c;
+    bool is_unanswered =
+        code == STRATA_UNAVAILABLE || code == STRATA_OUTCOME_UNKNOWN || code == STRATA_TIMEOUT;
+    if (!is_unanswered || c->s == NULL || !strata_ledger_is_shared(c->s))
+        return false;
+
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    bool is_refused = host_refuses(c->s);
+    if (is_refused && o->refused_ms == 0)
+        o->refused_ms = now_ms;
+
+    uint64_t refused_for_ms = is_refused ? now_ms - o->refused_ms : 0;
+    bool is_final = is_refused && !cli_given(c, &opt_wait) && refused_for_ms >= refusal_patience_ms;
+    if (is_final || now_ms - o->ended_ms >= cli_ms(c, &opt_wait, REPORT_PATIENCE_MS))
+        return false;
+
+    if (!o->has_told_of_move && st_ledger_has_moved_away(c->s)) {
+        o->has_told_of_move = true;
+        cli_warn(
+            c, "%s has ended, but %s; Strata keeps trying to record that: in another terminal, %s",
+            o->key, strata_last_error(c->s)->message, strata_last_error(c->s)->hint);
+    } else if (!o->has_told_of_outage) {
+        cli_warn(c,
+                 "%s has ended, but the shared ledger does not answer; Strata keeps trying to "
+                 "record that",
+                 o->key);
+    }
+    o->has_told_of_outage = true;
+
+    /* Each retry of a refused push costs the host a check of its content. */
+    st_sleep_ms(MIN(REPORT_PAUSE_MS + refused_for_ms / 2, OUTAGE_PAUSE_MS_MAX));
+    return true;
+}
+
 /* --- the kept result -------------------------------------------------------------------------- */
 
 /* A private run saves this as its standard error. So each reader of the result learns why it has no
@@ -197,6 +252,23 @@ static const char *why_private(const struct st_once_result *kept)
     return has_only_note(kept, ST_STR(SECRET_NOTE)) ? "it seems to have a secret" : NULL;
 }
 
+/* Leaves in *kept what fits the result. A repeated part changes nothing, so each attempt begins with the first. */
+static void save_long_output(struct once *o, uint64_t token, struct st_once_result *kept)
+{
+    struct st_str rest = once_output_split(kept, token != 0);
+    if (rest.n == 0)
+        return;
+
+    int code = once_output_save(o->c->s, o->key, token, rest);
+    while (pause_before_retry(o, code, REFUSAL_PATIENCE_MS))
+        code = once_output_save(o->c->s, o->key, token, rest);
+    if (code == STRATA_OK)
+        return;
+
+    kept->cut = ST_ONCE_OUT_CUT;
+    o->output_failure = cli_format(o->c, "%s", reach_last_error(o->c->s)->message);
+}
+
 /* `token` is that of the run, or 0 for a check. */
 static struct st_buf result_make(struct once *o, const struct child *child, uint64_t token)
 {
@@ -204,8 +276,11 @@ static struct st_buf result_make(struct once *o, const struct child *child, uint
                                   st_buf_str(&child->err)};
     if (kept.err.n > ST_ONCE_STREAM_SIZE_MAX || child->err.failed)
         kept.cut = ST_ONCE_ERR_CUT;
-    if (child->out.failed || child->process.read_error != 0 || child->process.has_endless_output)
+    bool is_incomplete = child->out.failed || child->process.read_error != 0;
+    if (is_incomplete || child->process.has_endless_output)
         kept.cut = ST_ONCE_OUT_CUT;
+    if (is_incomplete && !cli_given(o->c, &opt_private_output))
+        o->output_failure = "it could not be read whole";
     kept.err.n = MIN(kept.err.n, ST_ONCE_STREAM_SIZE_MAX);
 
     struct st_str note = ST_STR("");
@@ -218,7 +293,7 @@ static struct st_buf result_make(struct once *o, const struct child *child, uint
         kept.out.n = 0;
         note = ST_STR(SECRET_NOTE);
     }
-    once_output_save(o->c->s, o->key, token, &kept);
+    save_long_output(o, token, &kept);
 
     struct st_buf result = {.alloc = st_alloc_libc()};
     st_buf_add_text(&result, cli_format(o->c, ST_ONCE_RESULT_OPENING "%d out=%zu err=%zu cut=%u\n",
@@ -328,47 +403,34 @@ static int in_doubt(struct once *o, const char *why)
     return cli_error(o->c, STRATA_OUTCOME_UNKNOWN, advice_in_doubt(o), "%s: %s", o->key, why);
 }
 
-/* Strata's own refusal does not count: it may only be the moment between a new URL and its approval. */
-static bool host_refuses(strata *s)
-{
-    struct st_git_refusal refusal = st_remote_ledger_refusal(s);
-    return refusal.since_ms != 0 && !st_git_refusal_is_own(&refusal);
-}
-
-/* Reports a result or, with a proof, that nothing happened. Waits for a cluster that does not answer. */
+/* Reports a result or, with a proof, that nothing happened. */
 static int record_end(struct once *o, uint64_t token, int executor, const char *proof,
                       struct st_str result)
 {
     struct cli *c = o->c;
-    uint64_t start = st_clock_ms(ST_CLOCK_AWAKE);
-    bool has_told_of_move = false;
-    for (bool first = true;; first = false) {
+    for (;;) {
         int code = o->cost_unknown ? reach_spend_make_unknown(c->s, o->key) : STRATA_OK;
         if (code == STRATA_OK)
             code = proof != NULL ? reach_op_refuse(c->s, o->key, token, proof, executor)
                                  : reach_op_report(c->s, o->key, token, result, executor);
-        bool unanswered =
-            code == STRATA_UNAVAILABLE || code == STRATA_OUTCOME_UNKNOWN || code == STRATA_TIMEOUT;
-        bool is_cluster = c->s != NULL && strata_ledger_is_shared(c->s);
-        bool is_final = !cli_given(c, &opt_wait) && host_refuses(c->s);
-        if (!unanswered || !is_cluster || is_final ||
-            st_clock_ms(ST_CLOCK_AWAKE) - start >= cli_ms(c, &opt_wait, REPORT_PATIENCE_MS))
+        if (!pause_before_retry(o, code, 0))
             return code;
-
-        if (!has_told_of_move && st_ledger_has_moved_away(c->s)) {
-            has_told_of_move = true;
-            cli_warn(
-                c,
-                "%s has ended, but %s; Strata keeps trying to record that: in another terminal, %s",
-                o->key, strata_last_error(c->s)->message, strata_last_error(c->s)->hint);
-        } else if (first) {
-            cli_warn(c,
-                     "%s has ended, but the shared ledger does not answer; Strata keeps trying to "
-                     "record that",
-                     o->key);
-        }
-        st_sleep_ms(REPORT_PAUSE_MS);
     }
+}
+
+/* A script may rely on the replay, so it has to hear that there will be none. */
+static int status_without_output(struct once *o, int status)
+{
+    const char *text = cli_format(o->c,
+                                  "%s has run (exit code %d), but its output could not be saved, "
+                                  "so later callers get none: %s",
+                                  o->key, status, o->output_failure);
+    if (status == 0 && !cli_given(o->c, &opt_pruned_ok))
+        return cli_error(o->c, STRATA_CONFLICT,
+                         "do not use another key; with --pruned-ok, this exits with 0", "%s", text);
+
+    cli_warn(o->c, "%s", text);
+    return status;
 }
 
 /* The command has ended, or never began. */
@@ -423,7 +485,7 @@ static int finish(struct once *o, uint64_t token, int executor, const struct chi
         st_buf_release(&result);
     }
     if (code == STRATA_OK)
-        return p->status;
+        return o->output_failure != NULL ? status_without_output(o, p->status) : p->status;
     (void)cli_fail(c, code);
     if (st_remote_ledger_owes_result(c->s, token))
         return cli_error(c, STRATA_OUTCOME_UNKNOWN,
@@ -503,6 +565,7 @@ static int run(struct once *o, uint64_t token, int executor, uint64_t left_ms)
     const char *const environment[] = {
         cli_format(o->c, "STRATA_OP_KEY=%s", o->key),
         cli_format(o->c, "STRATA_FENCE=%" PRIu64, token),
+        cli_format(o->c, ST_INHERITED_GRANT "%" PRIu64 "=%s", token, o->key),
         o->request.budget != NULL
             ? cli_format(o->c, "STRATA_AMOUNT=%s", strata_amount_text(o->request.amount).text)
             : NULL,
@@ -511,6 +574,7 @@ static int run(struct once *o, uint64_t token, int executor, uint64_t left_ms)
         .process = {.argv = o->c->args,
                     .environment = {environment},
                     .inherit_fd = executor,
+                    .joins_job = true,
                     .relays_late_output = true},
         .timeout_ms = cli_ms(o->c, &opt_timeout, 0),
         .keep = ST_ONCE_OUTPUT_SIZE_MAX + 1,
@@ -531,6 +595,7 @@ static int run(struct once *o, uint64_t token, int executor, uint64_t left_ms)
     end_if_asked(o, token, executor);
     st_attempt_will_start(o->c->s);
     bool succeeded = child_run(cli_host(o->c), &child);
+    o->ended_ms = st_clock_ms(ST_CLOCK_AWAKE);
     reach_output_end(&output, succeeded);
     int status = finish(o, token, executor, &child);
     if (o->request.budget != NULL)
@@ -549,7 +614,7 @@ static int answer_pruned(struct once *o, const struct once_advice *advice)
         [ST_PRUNED_FAILURE] = "it had failed, so --pruned-ok does not apply",
         [ST_PRUNED_MISMATCH] = "it had different arguments, so --pruned-ok does not apply",
     };
-    enum st_pruned_outcome outcome = reach_op_pruned(o->c->s, &o->request);
+    enum st_pruned_outcome outcome = reach_op_pruned(o->c->s, &o->request, o->portable);
     if (outcome != ST_PRUNED_SUCCESS || !cli_given(o->c, &opt_pruned_ok))
         return cli_error(o->c, STRATA_CONFLICT, advice->next, "not run: %s; %s", advice->state,
                          outcomes[outcome]);
@@ -596,10 +661,11 @@ static bool checked(struct once *o)
 {
     const char *const argv[] = {"/bin/sh", "-c", cli_value(o->c, &opt_check), NULL};
     const char *const environment[] = {cli_format(o->c, "STRATA_OP_KEY=%s", o->key), NULL};
-    struct child child = {.process = {.argv = argv, .environment = {environment}},
-                          .timeout_ms = CHECK_MS_MAX,
-                          .keep = ST_ONCE_STREAM_SIZE_MAX + 1,
-                          .silent = true};
+    struct child child = {
+        .process = {.argv = argv, .environment = {environment}, .joins_job = true},
+        .timeout_ms = CHECK_MS_MAX,
+        .keep = ST_ONCE_STREAM_SIZE_MAX + 1,
+        .silent = true};
     char evidence[400];
     out_clean(cli_format(o->c, "the check command ended with 0: %.300s", argv[2]), evidence,
               sizeof evidence);
@@ -705,7 +771,7 @@ static int begin(struct once *o, strata_op_answer *a, uint64_t *left_ms)
         return code;
 
     st_postpone_end(give_up, o->c->s, GIVE_UP_GRACE_S);
-    code = reach_op_begin(o->c->s, &o->request, a, left_ms);
+    code = reach_op_begin(o->c->s, &o->request, o->portable, a, left_ms);
     if (code != STRATA_OK || a->answer != STRATA_OP_RUN)
         end_if_asked(o, 0, -1);
     return code;
@@ -740,6 +806,11 @@ static int once_run(struct once *o)
             if (checked(o))
                 continue;
         }
+        if (a.answer == STRATA_OP_BUSY && st_grant_is_inherited(o->key, a.operation.token))
+            return cli_error(
+                o->c, STRATA_TIMEOUT, "give the inner command a key of its own",
+                "not run: this command runs under the key %s itself, so it would wait for ever",
+                o->key);
         if (a.answer != STRATA_OP_BUSY || st_clock_ms(ST_CLOCK_BOOT) - start >= wait_ms)
             return answered(o, &a);
         code = await_end(o, start, wait_ms);
@@ -804,14 +875,19 @@ static int once(struct cli *c, const char *budget, uint64_t amount)
     st_grants_set_input(c->s, o.input.text);
 
     /* The key is bound to the arguments, not to the directory. */
-    struct st_buf parameters = {.alloc = st_alloc_libc()};
-    for (size_t i = 0; i < c->arg_count; i++)
-        st_buf_add(&parameters, c->args[i], strlen(c->args[i]) + 1);
+    ST_AUTO(st_buf_release) struct st_buf parameters = st_buf_new(), portable = st_buf_new();
+    for (size_t i = 0; i < c->arg_count; i++) {
+        st_buf_add_item(&parameters, st_str_of(c->args[i]));
+        portable_argument_add(&portable, c->args[i], c->s != NULL ? cli_dir(c) : NULL);
+    }
+    if (parameters.failed || portable.failed)
+        return cli_fail(c, STRATA_NO_MEMORY);
+
     o.request.parameters = parameters.p;
     o.request.parameters_size = parameters.n;
-    int status = parameters.failed ? cli_fail(c, STRATA_NO_MEMORY) : once_with_retries(&o, retries);
-    st_buf_release(&parameters);
-    return status;
+    if (!st_str_equal(st_buf_str(&portable), st_buf_str(&parameters)))
+        o.portable = st_checksum(portable.p, portable.n) >> 11; /* fits a JSON number */
+    return once_with_retries(&o, retries);
 }
 
 static int cmd_once(struct cli *c)
@@ -839,7 +915,10 @@ const struct cli_command cli_once_commands[] = {
      "that. As long as the result is kept, later callers get the same output and exit code, byte "
      "for byte. If standard output is over 4 MB, they get none of it, and exit with 113. Standard "
      "error is cut at 64,512 bytes. The command's environment has STRATA_OP_KEY and STRATA_FENCE. "
-     "What it leaves in the background can go on writing.\n\n"
+     "It keeps your terminal and input, but its output goes through a pipe. What it leaves in the "
+     "background can go on writing.\n\n"
+     "A key is bound to the command's arguments. Paths in the shared folder or the home count from "
+     "there, so they may differ between machines.\n\n"
      "With --per, the command runs once in each period, on all machines of a workspace together. "
      "Strata adds the period to the key, as in brief@2026-12-26. Without --tz, the key keeps the "
      "time zone of its first use.\n\n"

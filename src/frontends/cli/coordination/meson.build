@@ -5,4 +5,5 @@ program_sources += files(
   'cmd_once.c',
   'once_output.c',
   'operator_check.c',
+  'portable_arguments.c',
 )

@@ -1,4 +1,5 @@
 command_tests += {'own-leases': files('own_leases.bats')}
+command_tests += {'at-a-terminal': files('at_a_terminal.py')}
 command_tests += {'budget-fields': files('budget_fields.bats')}
 command_tests += {'operation-fields': files('operation_fields.bats')}
 command_tests += {'reservation-paths': files('reservation_paths.bats')}

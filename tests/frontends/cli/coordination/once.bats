@@ -50,7 +50,7 @@ make_doubt() {
     local wrapper=$!
     eventually ran $((before + 1)) >/dev/null
     local child
-    child=$(pgrep -P $wrapper)
+    child=$(pgrep -oP $wrapper)
     kill -9 $wrapper
     kill -9 "$child"
     wait $wrapper || true
@@ -119,6 +119,49 @@ EOF
     mkdir elsewhere && cd elsewhere # the key is bound to the arguments, not to the directory
     try 0 once --key k -- sh -c "$effect"
     ran 1
+}
+
+@test "paths in the shared folder or the home count from there" {
+    local top=$PWD homes=$BATS_TEST_TMPDIR/homes
+    mkdir -p "$homes/ann" "$homes/bob b"
+    ln -s "$top" "$homes/ann/link"
+    brief() { # brief STATUS HOME TOP [OPTION...]
+        HOME=$homes/$2 try "$1" once --key k "${@:4}" -- sh -c "$effect # $homes/$2/mail; cd $3" - "--to=$3/out"
+    }
+    brief 0 "bob b" "$top"
+    brief 0 ann "$homes/ann/link"
+    brief 113 ann "$top/sub"
+    HOME=/nowhere try 113 once --key k -- sh -c "$effect # $homes/ann/mail; cd $top" - "--to=$top/out"
+
+    person 0 op prune --older-than 1ms
+    brief 0 ann "$top" --pruned-ok
+    ran 1
+}
+
+@test "another home may retry what the first one began" {
+    local homes=$BATS_TEST_TMPDIR/homes retry=(once --key k --nothing-happened-on 75 --retry 0 -- sh -c 'exit $CODE')
+    mkdir -p "$homes/ann" "$homes/bob"
+    CODE=75 HOME=$homes/ann try 75 "${retry[@]}" "$homes/ann/x"
+    CODE=0 HOME=$homes/bob try 0 "${retry[@]}" "$homes/bob/x"
+    CODE=1 HOME=$homes/ann try 0 "${retry[@]}" "$homes/ann/x"
+}
+
+@test "a command that asks for its ancestor's lock or key fails at once" {
+    try 115 lock db -- "$STRATA" lock other -- "$STRATA" lock db --wait 1h -- true
+    has "$stderr" "db is held by an ancestor of this command"
+    try 115 lock n -- "$STRATA" lock ./n --wait 1h -- true
+    has "$stderr" "n is held by an ancestor"
+    try 5 lock db -- "$STRATA" lock acquire db --wait 1h
+    has "$stderr" "ancestor"
+    try 115 once --key k -- sh -c '"$STRATA" once --key k -- sh -c "$0" "$0"' '"$STRATA" once --key k -- sh -c "$0" "$0"'
+    has "$stderr" "runs under the key k itself"
+
+    # What the command leaves behind may have the lock later.
+    try 0 lock db -- sh -c 'env | grep ^STRATA_HELD_'
+    export "${output?}"
+    try 0 lock acquire db
+    try 115 lock db -- true
+    hasnt "$stderr" ancestor
 }
 
 @test "a caller waits for the executor; --wait bounds that: 115" {
@@ -428,7 +471,7 @@ EOF
             -- sh -c "$effect; exec sleep 60" 3>&- &
         wrapper=$!
         eventually test -s "$EFFECTS"
-        child=$(pgrep -P $wrapper)
+        child=$(pgrep -oP $wrapper)
         kill -9 $wrapper "$child"
         : >"$EFFECTS"
     done
@@ -491,7 +534,7 @@ EOF
     "$STRATA" once --key k --class idempotent -- sh -c "$effect; [ -e second ] || exec sleep 60" 3>&- &
     wrapper=$!
     eventually test -s "$EFFECTS"
-    child=$(pgrep -P $wrapper)
+    child=$(pgrep -oP $wrapper)
     kill -9 $wrapper "$child"
     touch second
     try 0 once --key k --class idempotent -- sh -c "$effect; [ -e second ] || exec sleep 60"
@@ -523,7 +566,7 @@ END
     "$STRATA" once --key k --class keyed --valid-for 1h -- sh -c "$effect; exec sleep 60" 3>&- &
     wrapper=$!
     eventually test -s "$EFFECTS"
-    child=$(pgrep -P $wrapper)
+    child=$(pgrep -oP $wrapper)
     kill -9 $wrapper "$child"
     pass_time 3601
     try 117 once --key k --class keyed --valid-for 1h -- sh -c "$effect; exec sleep 60"
@@ -624,7 +667,7 @@ END
         "$STRATA" once --key "k$how" -- sh -c "$how sh -c 'echo \$\$ >pid; exec sleep 60' & wait" 3>&- &
         wrapper=$!
         eventually test -s pid
-        child=$(pgrep -P $wrapper)
+        child=$(pgrep -oP $wrapper)
         kill -9 $wrapper "$child"
         person 6 op settle "k$how" --outcome failed --evidence "the wrapper is dead"
         has "$output" "one of its processes still runs"
@@ -918,7 +961,7 @@ stop_a_holder() { # stop_a_holder TTL SCRIPT [all]
 
 @test "a descendant that left the group keeps the lock, but not beyond the term" {
     use_fake_clock
-    locked 1h setsid -w sh -c 'echo $$ >pid; exec sleep 30'
+    locked 1h setsid --fork --wait sh -c 'echo $$ >pid; exec sleep 30'
     kill -9 $wrapper
     STRATA_AGENT=bob try 5 lock acquire db
     pass_time 3601
