@@ -13,6 +13,16 @@ from pathlib import Path
 from defect import ROOT, Unusable
 
 
+def flags_of_fast_linker(link: list[str]) -> list[str]:
+    """LLD takes a third of the time of the default linker, and gold half. But LLD gives --wrap a wider meaning."""
+    wraps = any("--wrap" in word for word in link)
+    if shutil.which("ld.lld") and not wraps:
+        return ["-fuse-ld=lld", "-Wl,--threads=1"]  # other defects use the other processors
+    if shutil.which("ld.gold"):
+        return ["-fuse-ld=gold"]
+    return []
+
+
 class Build:
     def __init__(self, folder: Path) -> None:
         self.folder = folder.resolve()
@@ -102,11 +112,7 @@ class Build:
     def relink(self, program: str, wrong_sources: dict[str, Path], output: Path) -> None:
         link = list(self.links[program])
         link[link.index("-o") + 1] = str(output)
-
-        # LLD links in less than half the time. It gives --wrap a wider meaning, so such programs keep their linker.
-        wraps = any("--wrap" in word for word in link)
-        if shutil.which("ld.lld") and not wraps:
-            link.append("-fuse-ld=lld")
+        link += flags_of_fast_linker(link)
 
         # An explorer goes through millions of states, so it gains more from optimising than that costs.
         optimised = output.name.startswith("explore")

@@ -10,6 +10,7 @@ import tempfile
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
 from pathlib import Path
 
 import defect
@@ -27,6 +28,20 @@ FAILURE = r"^ *not ok |^(FAIL|ERROR): test_|^\[  FAILED  \] |^FAILED|^VIOLATION|
 CRASHES = (signal.SIGABRT, signal.SIGBUS, signal.SIGILL, signal.SIGSEGV, signal.SIGTRAP)
 
 
+@dataclass
+class Run:
+    status: int
+    lines: list[str]
+    processor_s: float  # without the processes that nobody has waited for
+
+
+@dataclass
+class Result:
+    verdict: str
+    reason: str
+    processor_s: float = 0  # of the test, without its build
+
+
 def programs_of(test: Test, build: Build) -> list[str]:
     programs = PROGRAM.findall(test.command)
     if "strata" in programs and build.has(SERVER):
@@ -41,8 +56,7 @@ def end_group(process: "subprocess.Popen[str]") -> None:
         pass  # it has ended by itself
 
 
-def run(command: str, folder: Path) -> tuple[int, list[str]]:
-    """Returns the exit status and the lines of output."""
+def run(command: str, folder: Path) -> Run:
     environment = {**os.environ, "TMPDIR": str(folder), "PYTHONDONTWRITEBYTECODE": "1"}
     process = subprocess.Popen(command, shell=True, cwd=ROOT, env=environment, start_new_session=True,
                                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
@@ -58,30 +72,30 @@ def run(command: str, folder: Path) -> tuple[int, list[str]]:
         if line.startswith(CMOCKA_FAILURE):
             end_group(process)
 
-    status = process.wait()
+    _, status, usage = os.wait4(process.pid, 0)
+    process.returncode = os.waitstatus_to_exitcode(status)
     deadline.cancel()
-    return status, lines
+    return Run(process.returncode, lines, usage.ru_utime + usage.ru_stime)
 
 
-def evidence(test: Test, status: int, lines: list[str]) -> str | None:
+def evidence(test: Test, ran: Run) -> str | None:
     """What shows that the test has caught the defect."""
-    if status == 0 and not test.saying:
+    if ran.status == 0 and not test.saying:
         return None
 
-    for line in lines:
+    for line in ran.lines:
         if re.search(test.saying or FAILURE, line):
             return line.strip()[:160]
 
     for crash in CRASHES:
-        if not test.saying and status in (-crash, 128 + crash):
+        if not test.saying and ran.status in (-crash, 128 + crash):
             return f"ended by {crash.name}"
     return None
 
 
-def try_test(test: Test, wrong_sources: dict[str, Path], build: Build, folder: Path) -> tuple[str, str]:
-    """Returns the verdict and its reason."""
-    if test.only_if and run(test.only_if, folder)[0] != 0:
-        return "skipped", f"it needs {test.only_if}"
+def try_test(test: Test, wrong_sources: dict[str, Path], build: Build, folder: Path) -> Result:
+    if test.only_if and run(test.only_if, folder).status != 0:
+        return Result("skipped", f"it needs {test.only_if}")
 
     for program in programs_of(test, build):
         output = folder / Path(program).name
@@ -89,11 +103,12 @@ def try_test(test: Test, wrong_sources: dict[str, Path], build: Build, folder: P
             build.relink(program, wrong_sources, output)
 
     command = PROGRAM.sub(lambda match: str(folder / Path(match[1]).name), test.command)
-    status, lines = run(command, folder)
-    found = evidence(test, status, lines)
+    ran = run(command, folder)
+    found = evidence(test, ran)
     if found is None:
-        return "MISSED", "\n    ".join([f"{test.command} (exit {status})", *lines[-10:]])
-    return "caught", found
+        reason = "\n    ".join([f"{test.command} (exit {ran.status})", *ran.lines[-10:]])
+        return Result("MISSED", reason, ran.processor_s)
+    return Result("caught", found, ran.processor_s)
 
 
 def try_defect(name: str, tried: Defect, build: Build) -> bool:
@@ -105,12 +120,13 @@ def try_defect(name: str, tried: Defect, build: Build) -> bool:
         for test in tried.tests:
             start = time.monotonic()
             try:
-                verdict, reason = try_test(test, wrong_sources, build, folder)
+                result = try_test(test, wrong_sources, build, folder)
             except Unusable as error:
-                verdict, reason = "BROKEN", str(error)
+                result = Result("BROKEN", str(error))
 
-            print(f"{verdict:7} {name} ({time.monotonic() - start:.1f} s): {reason}", flush=True)
-            if verdict not in ("caught", "skipped"):
+            times = f"{time.monotonic() - start:.1f} s, test {result.processor_s:.1f} s CPU"
+            print(f"{result.verdict:7} {name} ({times}): {result.reason}", flush=True)
+            if result.verdict not in ("caught", "skipped"):
                 passed = False
     return passed
 
@@ -118,10 +134,10 @@ def try_defect(name: str, tried: Defect, build: Build) -> bool:
 def passes_without(name: str, test: Test, build: Build) -> bool:
     """A test that always fails would seem to catch every defect."""
     with tempfile.TemporaryDirectory(prefix="d", ignore_cleanup_errors=True) as temporary:
-        verdict, reason = try_test(test, {}, build, Path(temporary))
+        result = try_test(test, {}, build, Path(temporary))
 
-    if verdict == "caught":
-        print(f"FAILS   without {name}: {reason}", flush=True)
+    if result.verdict == "caught":
+        print(f"FAILS   without {name}: {result.reason}", flush=True)
         return False
     print(f"quiet   without {name}", flush=True)
     return True
@@ -163,6 +179,10 @@ def main() -> int:
 
     if args.also_without:
         passed += [passes_without(name, test, build) for name, each in defects.items() for test in each.tests]
+
+    used = os.times()
+    processor_s = used.user + used.system + used.children_user + used.children_system
+    print(f"{len(defects)} defects, {passed.count(False)} failures, {processor_s:.0f} s CPU with their builds")
     return 0 if all(passed) else 1
 
 

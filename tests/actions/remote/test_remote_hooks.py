@@ -64,6 +64,13 @@ class Hooks(RemoteWorld):
         self.hook("pre-tool", EDIT)
         self.assertIn(b"is not recorded", self.hook("post-tool", MAIL, {"tool_response": "sent"}).stdout)
 
+    def test_without_an_access_token_only_the_clients_own_tools_go_on(self) -> None:
+        del self.job_env["STRATA_SECRET"]
+        refusal = self.hook("pre-tool", MAIL, status=2).stderr
+        self.assertIn(b"was NOT made", refusal)
+        self.assertIn(b"STRATA_SECRET", refusal)
+        self.hook("pre-tool", EDIT)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -176,7 +176,7 @@ def check_versions(file: File, root: Entry) -> None:
     offered = set(VALUE.findall(" ".join(file.offered())))
     require(new <= shown | offered, "nothing is lost", new - shown - offered)
 
-    if plan.dispute.kind == "one id":
+    if plan.dispute.kind in ("one id", "job"):
         for answer in file.offered():
             authors = [side for side in tails if set(VALUE.findall(" ".join(side))) & set(VALUE.findall(answer)) & new]
             require(len(authors) <= 1, "versions are not fused", answer)
