@@ -12,6 +12,16 @@ import defect
 from defect import HERE, ROOT, Unusable
 
 FILE_OF_TESTS = re.compile(r"(?<![\w/])tests/[\w/.-]+")
+BATS_FILTER = re.compile(r"bats (\S+) -f '([^']*)'")
+BATS_CASE = re.compile(r'^@test "(.*)" \{', re.MULTILINE)
+
+
+def check_bats_filter(command: str) -> None:
+    """Bats passes if its filter selects no case, so a renamed case would hide the defect."""
+    for file, pattern in BATS_FILTER.findall(command):
+        cases = BATS_CASE.findall((ROOT / file).read_text(encoding="utf-8"))
+        if not any(re.search(pattern, case) for case in cases):
+            raise Unusable(f"no case of {file} matches '{pattern}'")
 
 
 def check(path: Path, meson: str) -> None:
@@ -25,6 +35,7 @@ def check(path: Path, meson: str) -> None:
         for name in FILE_OF_TESTS.findall(test.command):
             if not (ROOT / name).exists():
                 raise Unusable(f"there is no test {name}")
+        check_bats_filter(test.command)
 
 
 def check_all() -> int:

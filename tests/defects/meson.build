@@ -1,34 +1,35 @@
 test('defects-apply', files('check.py'))
 
-# Each folder, and how many of its defects are tried at once: more where the tests mostly wait.
+# Each folder, and how many of its defects are tried at once: more where the tests mostly wait. A large folder has at
+# least two, so that no processor is idle if it ends last.
 defect_folders = {
-  'archive': 1,
+  'archive': 2,
   'backup': 1,
   'budgets': 1,
   'cli': 6,
   'clients': 1,
-  'core': 1,
+  'core': 2,
   'document': 1,
   'engines': 1,
   'etcd': 2,
-  'files': 1,
+  'files': 2,
   'formats': 1,
-  'git': 1,
+  'git': 2,
   'ledger': 2,
-  'lib': 1,
-  'machines': 1,
+  'lib': 2,
+  'machines': 2,
   'mcp': 2,
   'merge': 1,
-  'merges': 1,
-  'night': 1,
+  'merges': 2,
+  'night': 2,
   'operator': 1,
   'plans': 2,
-  'redact': 1,
+  'redact': 2,
   'run': 2,
   'serve': 1,
-  'store': 1,
+  'store': 2,
   'sync': 3,
-  'trees': 1,
+  'trees': 2,
   'undo': 1,
 }
 if has_agents
@@ -39,7 +40,7 @@ if has_cluster
   defect_folders += {'cluster': 4, 'exchange': 1}
 endif
 if linking != 'static'
-  defect_folders += {'directories': 1}
+  defect_folders += {'directories': 2}
 endif
 if is_variable('failing_malloc')
   defect_folders += {'faults': 1}
