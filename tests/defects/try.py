@@ -58,7 +58,8 @@ def end_group(process: "subprocess.Popen[str]") -> None:
 
 def run(command: str, folder: Path) -> Run:
     environment = {**os.environ, "TMPDIR": str(folder), "PYTHONDONTWRITEBYTECODE": "1"}
-    process = subprocess.Popen(command, shell=True, cwd=ROOT, env=environment, start_new_session=True,
+    # Bash replaces itself by a simple command. So we wait for the test itself, and get its time even after a kill.
+    process = subprocess.Popen(["bash", "-c", command], cwd=ROOT, env=environment, start_new_session=True,
                                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                                text=True, errors="replace")
     deadline = threading.Timer(SECONDS_MAX, end_group, [process])
