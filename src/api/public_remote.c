@@ -71,7 +71,7 @@ static void renew_note(strata *s, const struct st_public_question *q, struct rea
         return;
 
     note->probed_ms = st_clock_ms(ST_CLOCK_WALL);
-    if (readers == ST_GIT_NOT_PUBLIC)
+    if (readers == ST_GIT_NOT_PUBLIC || readers == ST_GIT_READERS_UNTESTED)
         note->public = (struct st_public_hold){0};
     if (readers == ST_GIT_PUBLIC)
         memcpy(note->public.address, address, sizeof address);

@@ -70,6 +70,9 @@ int file_case_describe(strata *s, struct found_case *c);
 /* Leaves out the files that have an `unshared` item among `other_items`. */
 int unreceived_cases_find(struct case_search *all, json_t *other_items);
 int unreceived_case_describe(struct found_case *c);
+int privacy_cases_find(struct case_search *all);
+int ignored_case_describe(strata *s, struct found_case *c);
+int owner_case_describe(strata *s, struct found_case *c);
 int outdated_cases_find(struct case_search *all);
 int outdated_case_describe(struct found_case *c);
 

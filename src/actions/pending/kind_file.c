@@ -346,6 +346,8 @@ int file_cases_find(struct case_search *all)
     if (code == STRATA_OK)
         code = unreceived_cases_find(all, items);
     if (code == STRATA_OK)
+        code = privacy_cases_find(all);
+    if (code == STRATA_OK)
         code = outdated_cases_find(all);
     if (code == STRATA_OK && json_object_size(items) > 1)
         code = note_all_holds(all->s, items);
@@ -410,6 +412,10 @@ static void offer_all_holds(struct found_case *c, const json_t *all)
 
 int file_case_describe(strata *s, struct found_case *c)
 {
+    if (strcmp(out_json_get(c->evidence, "problem"), "ignored") == 0)
+        return ignored_case_describe(s, c);
+    if (strcmp(out_json_get(c->evidence, "problem"), "owner") == 0)
+        return owner_case_describe(s, c);
     if (strcmp(out_json_get(c->evidence, "problem"), "unreceived") == 0)
         return unreceived_case_describe(c);
     if (strcmp(out_json_get(c->evidence, "problem"), "outdated") == 0)

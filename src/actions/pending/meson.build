@@ -22,6 +22,7 @@ program_sources += files(
   'kind_notice.c',
   'kind_operation.c',
   'kind_outdated.c',
+  'kind_privacy.c',
   'kind_pull_request.c',
   'kind_question.c',
   'kind_recovery.c',

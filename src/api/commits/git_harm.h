@@ -1,8 +1,9 @@
 /*
- * git_harm.h - finds credentials, secrets, and links out of the repository in a task's commits.
+ * git_harm.h - what the merge queue objects to in a task's commits: credentials, links out of the repository, and the
+ * secrets that commit_scan.h finds.
  *
- * A push sends a whole history, so each commit counts, even if a later one mends it. What the target branch has
- * does not count. Strata pushes no commit with a finding, except a landing that an operator has approved.
+ * What the target branch has does not count. Strata pushes no commit with a finding, except a landing that an operator
+ * has approved.
  */
 #ifndef ST_GIT_HARM_H
 #define ST_GIT_HARM_H

@@ -1,5 +1,6 @@
 library_sources += files(
   'change_record.c',
+  'commit_scan.c',
   'composed.c',
   'composed_commits.c',
   'composed_files.c',
@@ -20,6 +21,7 @@ library_sources += files(
   'git_stash.c',
   'git_target.c',
   'git_ticks.c',
+  'git_tips.c',
   'git_tree.c',
   'git_work.c',
   'worktree_state.c',

@@ -2,6 +2,7 @@
 #ifndef ST_FRONT_GIT_H
 #define ST_FRONT_GIT_H
 
+#include "base/git/git.h"
 #include "base/os/file_io.h"
 #include "strata.h"
 
@@ -16,24 +17,43 @@
 /* A hard link to the index after the last write, so it has no file that Git has removed. It goes with that mark. */
 #define ST_GIT_WRITTEN_INDEX "strata-written-index"
 
-/* In Git's common directory, while hooks are missing: a line "NAME: REASON" for each. */
-#define ST_GIT_MISSING_HOOKS "strata-hooks-missing"
+/* These are in Git's common directory. */
+#define ST_GIT_HOOK_PLACES   "strata-hooks" /* once Strata has installed hooks; see git_hooks.h */
+#define ST_GIT_MISSING_HOOKS "strata-hooks-missing" /* a line "NAME: REASON" for each */
+/* From a refusal of the guard until it next lets the same kind pass: the path and the reason of each finding, each
+ * with a NUL. */
+#define ST_GIT_REFUSED_COMMIT "strata-refused-commit"
+#define ST_GIT_REFUSED_PUSH   "strata-refused-push"
+
+#define ST_GIT_COMMIT_REMEDY                                                                       \
+    "take each out of Git with `git rm --cached FILE`, add it to .gitignore, and commit again"
+#define ST_GIT_PUSH_REMEDY                                                                         \
+    "take them out of the unpushed commits, as with `git reset @{upstream}`, and commit again. "   \
+    "If the branch was never pushed, `git branch before && git update-ref -d HEAD` keeps its "     \
+    "commits aside, and begins it anew"
+#define ST_GIT_REMEDY_FORMAT                                                                       \
+    "remove any secret. For the other files, %s. To allow a file or DIR/, an operator runs `git "  \
+    "config --add " ST_GIT_ALLOWED_SETTING " FILE`"
 
 /* A file in Git's common directory. Outside a clone, the path is empty. */
 struct st_pathname st_git_common_file(strata *s, const char *name);
 /* Whether this is the main worktree of a clone that shares files, and where `share` or --git-records has run. */
 bool st_git_carries_shared_files(strata *s);
+/* Whether the main worktree is shared as a whole, so that Git must not publish what stays local. */
+bool st_git_needs_guard(strata *s);
 
 /* A setting of Git, with a file or DIR/ that commits may have whatever it holds. It can be repeated. */
 #define ST_GIT_ALLOWED_SETTING "strata.allowCommit"
+/* Replaces `out` by its values, each with a NUL. The second function takes that list. */
+void st_paths_allowed_in_commits(struct st_git *git, struct st_buf *out);
+bool st_path_is_allowed_in_commits(struct st_str allowed, const char *path);
 
 /* `path` NULL: it is about a commit's message. `reason` continues "it". Both are borrowed. */
 typedef void st_unpublishable_visit(void *arg, const char *path, const char *reason);
 /* Visits what must stay on this machine, in the commits that no remote is known to have. `revisions` has lines
- * for `git rev-list`. It does not update the files, because Git may have locked its index.
- * With `only_exceptions`, it visits only excepted files, and none of an exception whose path a remote has. */
-int st_unpublishable_each(strata *s, const char *revisions, bool only_exceptions,
-                          st_unpublishable_visit *visit, void *arg);
+ * for `git rev-list`. It does not update the files, because Git may have locked its index. */
+int st_unpublishable_each(strata *s, const char *revisions, st_unpublishable_visit *visit,
+                          void *arg);
 
 struct st_git_operation {
     const char *command; /* "rebase" or "merge"; NULL: none is unfinished */

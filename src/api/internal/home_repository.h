@@ -23,9 +23,6 @@ bool st_home_repository_is_users(const char *root);
 /* Does that if the workspace is shared with `--clients`, and gives a notice of a new guard. */
 void st_home_repository_upgrade(strata *s);
 
-/* For any repository that has commits: whether `share` has begun its branch, here or on the machine it comes from. */
-bool st_history_is_of_share(struct st_git *git);
-
 /* Git's objects have the records too. So this closes a repository to other users, unless a group shares it. */
 void st_repository_restrict(const char *root);
 /* Does that if `share` has begun the repository. */

@@ -67,6 +67,15 @@ bool st_project_rules_keep(const struct st_buf *rules, const char *path);
 #define ST_CLONE_MARK "+clone@"
 struct st_pathname st_path_without_clone_mark(const char *path);
 
+/* --- project_owners.c ------------------------------------------------------------------------- */
+
+#define ST_PROJECT_OWNERS "info/strata-project-owners" /* in Git's directory */
+#define ST_ALL_OWNERS     "*"
+/* Whether the user has agreed that memory leaves for the owner of this project. If not, it gets no link. */
+bool st_project_owner_is_agreed(const char *root, const char *name);
+/* Takes a result of st_project_owner(). Needs no lock. False: see errno. */
+bool st_project_owner_agree(const char *root, struct st_str owner);
+
 /* --- memory_folders.c ------------------------------------------------------------------------- */
 
 /* How the slug of a folder begins that has a project's memory, because another project has taken its path. */

@@ -88,7 +88,7 @@ static const struct st_local_row in_state[] = {
 };
 
 static const struct st_local_row in_views[] = {
-    {"files tracked ignore-rules", ST_COPY, ST_NO_TEXT, "The lists of views, of tracked files with their exceptions, and of ignore rules."},
+    {"files tracked ignore-rules ignored-shared", ST_COPY, ST_NO_TEXT, "The lists of views, of tracked files with their exceptions, of ignore rules, and of the shared files that those match."},
     {"displaced/", ST_OMIT, ST_SWEEP_OR_DELETE, "Replaced files to which a program may still write."},
     {"git-position git-index* git-unstaged git-merge pulled-*", ST_COPY, ST_NO_TEXT,
      "Where Git was at the last update, its index, what has yet to be staged, the merge driver's last run, and a queue's last recorded commit."},
@@ -98,6 +98,7 @@ static const struct st_local_row in_views[] = {
     {"named-local erased-untold outside-*", ST_COPY, ST_NO_TEXT, "Which notices Strata has given, or still owes."},
     {"skill-links-* ignored-names", ST_COPY, ST_NO_TEXT,
      "A client's links to skills; a cache of what Git ignores."},
+    {"kept-from-git", ST_OMIT, ST_NO_TEXT, "A cache of the names that Git is to ignore."},
     {"edited lent ignored-by-*", ST_OMIT, ST_NO_TEXT, "In a linked worktree: whether it has edits, what it has inherited, and what commits leave out."},
     {"marks/", ST_OMIT, ST_NO_TEXT, "Who has read a tracked file, and who is about to write it."},
     {"lock exclude.lock busy writing creating ignoring-*/ *.new", ST_OMIT, ST_NO_TEXT, "Locks, and work in progress."},
@@ -107,10 +108,11 @@ static const struct st_local_row in_views[] = {
 static const struct st_local_row in_git[] = {
     {"info/strata-exceptions info/strata-ignore-rules info/strata-project-rules", ST_EXPORT, ST_NO_TEXT,
      "The [rules that keep files local](shared-files.md#exceptions)."},
+    {"info/strata-project-owners", ST_OMIT, ST_NO_TEXT, "The [owners](project-memory.md#choosing-projects) that you have agreed to."},
     {"info/strata-projects/", ST_OMIT, ST_NO_TEXT, "The names of Claude Code's projects, so that rules can follow them; which memory may be another project's."},
     {"strata-links strata-attributes", ST_OMIT, ST_NO_TEXT,
      "The [links that Strata follows](../internals/followed-links.md), and a [guard against commits](share.md#commits-in-the-home)."},
-    {"strata-hooks* strata-guard strata-told strata-wrote strata-restored strata-reset strata-first-write strata-written-index", ST_OMIT, ST_NO_TEXT,
+    {"strata-hooks* strata-guard strata-refused-* strata-told strata-wrote strata-restored strata-reset strata-first-write strata-written-index", ST_OMIT, ST_NO_TEXT,
      "The marks of the [Git hooks](git.md#the-hooks)."},
     {"strata-landing/ strata-setup strata-submodules strata-ignored strata-checked strata-included strata-installed* strata-single-use", ST_OMIT, ST_NO_TEXT,
      "Notes of the merge queue and of `run`."},

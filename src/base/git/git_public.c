@@ -7,6 +7,7 @@
 #include "base/git/git_public.h"
 
 #include "base/git/git_address.h"
+#include "base/git/git_ssh_settings.h"
 #include "base/git/git_url.h"
 #include "base/util/text_scan.h"
 
@@ -18,15 +19,13 @@
 #define PROBE_MS 4000
 
 /* These offer each repository over HTTPS too, under the same path. NULL: it is another host. */
-static const char *public_host_of(const char *address)
+static const char *public_host_of(const char *host)
 {
     static const char *const hosts[][2] = {{"github.com", "ssh.github.com"},
                                            {"gitlab.com", "altssh.gitlab.com"},
                                            {"bitbucket.org", "altssh.bitbucket.org"},
                                            {"codeberg.org", "codeberg.org"}};
-    struct st_pathname host = st_git_address_place(address);
-    host.text[strcspn(host.text, "/")] = '\0';
-    const char *name = host.text + (strncasecmp(host.text, "www.", 4) == 0 ? 4 : 0);
+    const char *name = host + (strncasecmp(host, "www.", 4) == 0 ? 4 : 0);
     for (size_t i = 0; i < sizeof hosts / sizeof *hosts; i++)
         if (strcasecmp(name, hosts[i][0]) == 0 || strcasecmp(name, hosts[i][1]) == 0)
             return hosts[i][0];
@@ -42,15 +41,30 @@ static bool can_be_anonymous(const char *address)
 
 bool st_git_address_may_be_public(const char *address)
 {
-    return can_be_anonymous(address) || public_host_of(address) != NULL;
+    return can_be_anonymous(address) || st_git_address_is_ssh(address);
+}
+
+/* The name may be an alias in SSH's settings, as it usually is with several deploy keys. */
+static const char *public_host_behind(struct st_git *g, const char *address, bool *is_slow)
+{
+    struct st_pathname written = st_git_address_place(address);
+    written.text[strcspn(written.text, "/")] = '\0';
+    if (public_host_of(written.text) != NULL)
+        return public_host_of(written.text);
+
+    ST_AUTO(st_buf_release) struct st_buf real = st_buf_new();
+    *is_slow = st_ssh_host_name(g, address, &real) == ST_TIMEOUT;
+    return public_host_of(st_buf_text(&real));
 }
 
 /* False: we know of no URL for a stranger. */
-static bool find_anonymous_url(struct st_git *g, const char *address, char url[ST_PATH_SIZE])
+static bool find_anonymous_url(struct st_git *g, const char *address, char url[ST_PATH_SIZE],
+                               bool *is_slow)
 {
-    const char *host = public_host_of(address);
+    const char *host =
+        st_git_address_is_ssh(address) ? public_host_behind(g, address, is_slow) : NULL;
     (void)st_git_url_without_login(address, url, ST_PATH_SIZE);
-    if (host == NULL || !st_git_address_is_ssh(address))
+    if (host == NULL)
         return can_be_anonymous(url);
 
     struct st_pathname place = st_git_address_place(address);
@@ -94,8 +108,11 @@ static bool copy_network_settings(struct st_git *g, const char *url, const char 
 static enum st_git_readers probe(struct st_git *g, const char *address, const char *temp)
 {
     char url[ST_PATH_SIZE], home[sizeof "HOME=" + ST_PATH_SIZE];
-    if (!find_anonymous_url(g, address, url))
+    bool is_slow = false;
+    if (address[0] == '\0' || st_git_address_is_path(address))
         return ST_GIT_NOT_PUBLIC;
+    if (!find_anonymous_url(g, address, url, &is_slow))
+        return is_slow ? ST_GIT_READERS_UNKNOWN : ST_GIT_READERS_UNTESTED;
     if (!copy_network_settings(g, url, st_path_in(temp, ".gitconfig").text))
         return ST_GIT_READERS_UNKNOWN;
 

@@ -304,6 +304,24 @@ void st_ssh_settings_read(const struct st_git *g, const struct st_git_call *call
         out->may_multiplex = false;
 }
 
+enum st_code st_ssh_host_name(const struct st_git *g, const char *address, struct st_buf *out)
+{
+    ST_AUTO(st_ssh_settings_release)
+    struct st_ssh_settings settings = {.command = st_buf_new(), .identity = st_buf_new()};
+    const struct st_git_call call = {0};
+    struct st_git_ssh_host host;
+    if (!st_git_address_ssh_host(address, &host) ||
+        read_git_settings(g, &call, &settings) == ST_SSH_OTHER)
+        return ST_NOT_FOUND;
+
+    ST_AUTO(st_buf_release) struct st_buf options = st_buf_new();
+    enum st_code code = ask_ssh(g, &call, st_buf_text(&settings.command), &host,
+                                (struct st_git_call){.out = &options});
+    if (code == ST_OK)
+        st_buf_add_str(out, option_value(st_buf_str(&options), "hostname"));
+    return code;
+}
+
 void st_ssh_settings_release(struct st_ssh_settings *settings)
 {
     st_buf_release(&settings->command);

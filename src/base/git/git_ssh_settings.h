@@ -30,6 +30,10 @@ void st_ssh_settings_read(const struct st_git *g, const struct st_git_call *call
                           struct st_ssh_settings *out);
 void st_ssh_settings_release(struct st_ssh_settings *settings);
 
+/* Appends the host to which SSH would connect for this address, which may have an alias. It contacts no host.
+ * ST_TIMEOUT: SSH was too slow. Any other error: it cannot tell. */
+enum st_code st_ssh_host_name(const struct st_git *g, const char *address, struct st_buf *out);
+
 /* As Git does, this judges by the program's name, unless ssh.variant is set. Pure. */
 enum st_ssh_program st_ssh_program_of(struct st_str command, struct st_str variant);
 /* Whether the text of an ssh_config turns multiplexing off for any host. Pure. */

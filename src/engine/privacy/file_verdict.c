@@ -1,19 +1,22 @@
 /* file_verdict.c - the rules, and how they are read. See file_verdict.h. */
 #include "engine/privacy/file_verdict.h"
 
+#include "base/util/text_scan.h"
+
 /* No record can have a longer path, so such a file stays here anyway. Bytes. */
 #define PATH_SIZE_MAX 4096
 
 /* A rule fits if all conditions hold that it has. A list has spaces between its patterns. */
 struct privacy_rule {
     struct st_file_verdict verdict;
-    unsigned by;         /* enum st_taken_by */
-    unsigned kinds;      /* enum st_name_kind */
-    const char *names;   /* of the file */
-    const char *stems;   /* its name without the extension */
-    const char *starts;  /* its name, or that up to any dot */
-    const char *words;   /* in its name */
-    const char *folders; /* the name of any folder on its path */
+    unsigned by;           /* enum st_taken_by */
+    unsigned kinds;        /* enum st_name_kind */
+    const char *names;     /* of the file */
+    const char *stems;     /* its name without the extension */
+    const char *starts;    /* its name, or that up to any dot */
+    const char *words;     /* in its name */
+    const char *but_names; /* it does not fit these */
+    const char *folders;   /* the name of any folder on its path */
     unsigned
         signs; /* a folder on its path has all of these; the top one counts only with `paths` */
     /* From any such folder. A pattern covers all below it, and letter case counts. */
@@ -54,11 +57,16 @@ struct privacy_rule {
 #define CREDENTIAL_WORDS                                                                           \
     "token tokens secret password passwords passwd passphrase credential creds key keys apikey "   \
     "apikeys privatekey accesskey secretkey auth oauth jwt cookies kubeconfig"
+/* A design's tokens are its colours and sizes. */
+#define DESIGN_TOKENS                                                                              \
+    "*design*token*.json *design*token*.y*ml *color*token*.json *colour*token*.json "              \
+    "*theme*token*.json"
 #define KEY_STORES                                                                                 \
     "*.jks *.keystore *.kdbx *.ppk *.p8 *.gpg *.ovpn *.keytab *.tfstate *.tfvars *.token "         \
     "*.secret "                                                                                    \
     "*.session *.cookies *netrc *htpasswd *pgpass id_dsa* env env.sh *.envrc rclone.conf "         \
     "wallet.dat"
+#define DOT_FILES_WITH_LOGINS ".envrc .npmrc .pypirc .*_history"
 #define CREDENTIAL_STEMS                                                                           \
     "*credential *credentials credentials* *creds *secret *secrets secrets* client_secret* "       \
     "client-secret* *token *tokens *password *passwords *apikey *apikeys key keys *-key *_key "    \
@@ -93,9 +101,9 @@ static const struct privacy_rule rules[] = {
     {PRIVATE(ST_SKIP_REPOSITORY), WHOLE, .folders = "*.git"},
     {GUESSED(ST_SKIP_CREDENTIALS), RULES, ST_NAME_DATA | ST_NAME_UNKNOWN, .but_fact = EVER_SHARED,
      .words = CREDENTIAL_WORDS " *token *tokens *secret *secrets *password *passwords *credential "
-              "*credentials *apikey *apikeys"},
+              "*credentials *apikey *apikeys", .but_names = DESIGN_TOKENS},
     {PRIVATE(ST_SKIP_CREDENTIALS), RULES, .names = ST_CREDENTIAL_FILES},
-    {PRIVATE(ST_SKIP_CREDENTIALS), RULES, ST_NAME_DATA | NO_CODE, .stems = CREDENTIAL_STEMS},
+    {PRIVATE(ST_SKIP_CREDENTIALS), RULES, ST_NAME_DATA | NO_CODE, .stems = CREDENTIAL_STEMS, .but_names = DESIGN_TOKENS},
     {PRIVATE(ST_SKIP_CREDENTIALS), DIRECTORIES, NO_CODE,
      .starts = ST_CREDENTIAL_FILES " " KEY_STORES " " CREDENTIAL_STEMS},
     /* A program that refreshes a token is no token. So with `--all`, fewer names count for programs. */
@@ -106,7 +114,7 @@ static const struct privacy_rule rules[] = {
                "api_key api-key"},
     {PRIVATE(ST_SKIP_TEMPORARY), DIRECTORIES, ST_NAME_UNKNOWN,
      .names = "*.tmp *.tmp.* *.tmp-* *.swp *~ #*# *.pid *.part *.crdownload"},
-    {PRIVATE("ignored by Git"), RULES, .fact = ST_IS_IGNORED},
+    {PRIVATE(ST_SKIP_IGNORED), RULES, .fact = ST_IS_IGNORED},
     {PRIVATE(ST_SKIP_EXCLUDED), .fact = ST_IS_EXCEPTED},
     {PRIVATE(ST_SKIP_ADOPTED), RULES, .fact = ST_IS_IGNORED_ELSEWHERE, .but_fact = ST_IS_SHARED_ALREADY},
     {GUESSED(ST_SKIP_FORMER_RULE), RULES, .fact = ST_WAS_IGNORED, .but_fact = ST_IS_SHARED_ALREADY},
@@ -226,6 +234,8 @@ static bool has_word(struct st_str name, const char *words)
 
 static bool name_fits(const struct privacy_rule *rule, struct st_str name)
 {
+    if (rule->but_names != NULL && st_name_is_one_of(name, rule->but_names))
+        return false;
     if (rule->names != NULL)
         return name.n > 0 && st_name_is_one_of(name, rule->names);
     if (rule->stems != NULL)
@@ -465,7 +475,7 @@ bool st_path_is_named_like_credentials(const char *path)
     struct st_str name = st_name_of_path(path);
     if (st_name_is_template(path) || st_name_is_one_of(name, MANIFESTS))
         return false;
-    if (st_name_is_one_of(name, ST_ENVIRONMENT_FILES))
+    if (st_name_is_one_of(name, ST_ENVIRONMENT_FILES " " DOT_FILES_WITH_LOGINS))
         return true;
 
     /* An earlier rule may keep the file local for another reason, so each rule for credentials is tried. */
@@ -475,6 +485,20 @@ bool st_path_is_named_like_credentials(const char *path)
         if (has_reason(rule->verdict, ST_SKIP_CREDENTIALS) && rule_fits(rule, &file))
             return true;
     return false;
+}
+
+bool st_path_is_kept_from_git(const char *path, const char *reason)
+{
+    static const char *const reasons[] = {ST_SKIP_EXCLUDED,
+                                          ST_SKIP_ADOPTED,
+                                          ST_SKIP_DEPENDENCY,
+                                          ST_SKIP_COPY,
+                                          ST_SKIP_SESSIONS,
+                                          ST_SKIP_SETTINGS,
+                                          NULL};
+    return st_text_is_one_of(st_str_of(reason), reasons) ||
+           st_name_is_one_of(st_str_of(path), ".venv/ */.venv/ */node_modules/") ||
+           st_path_is_named_like_credentials(path);
 }
 
 bool st_reason_is_ignore_rule(const char *reason)

@@ -20,6 +20,7 @@
 #define ST_SKIP_CREDENTIALS   "may hold credentials"
 #define ST_SKIP_DATABASE      "database"
 #define ST_SKIP_LINK          "symbolic link or special file"
+#define ST_SKIP_IGNORED       "ignored by Git"
 #define ST_SKIP_ADOPTED       "ignored on another replica"
 #define ST_SKIP_FORMER_RULE   "ignored by a line that .gitignore has lost"
 #define ST_SKIP_ENCRYPTED     "encrypted in Git, but Strata would send plain text"
@@ -53,7 +54,7 @@ enum st_file_refusal {
     ST_REFUSAL_OWN_MEMORY, /* these two: see api/files/clients/own_memory.h */
     ST_REFUSAL_DISTRUSTED,
     ST_REFUSAL_LINK,
-    ST_REFUSAL_NESTED, /* its folder has become a repository of its own, or the like */
+    ST_REFUSAL_NESTED, /* its folder has become a repository, or the like; see st_entry_is_paused() */
     ST_REFUSAL_COPY,   /* these two: see api/files/rules/copy_holds.c */
     ST_REFUSAL_ARCHIVE,
     ST_REFUSAL_KINDS
@@ -146,6 +147,8 @@ bool st_refusal_is_hold(enum st_file_refusal refusal);
 bool st_reason_is_credentials(const char *reason, const char *path);
 /* The same for any path, also in a dot folder such as .aws. A template such as .env.example is not. */
 bool st_path_is_named_like_credentials(const char *path);
+/* Whether Git is to ignore a file or DIR/ that is skipped for this reason, which may be "". */
+bool st_path_is_kept_from_git(const char *path, const char *reason);
 bool st_reason_is_ignore_rule(const char *reason);
 /* Whether verdicts with this reason are private. */
 bool st_reason_is_private(const char *reason);

@@ -76,3 +76,19 @@ enum st_project_verdict st_project_verdict(struct st_str rules, struct st_str na
     }
     return has_only && !is_chosen ? ST_PROJECT_NOT_CHOSEN : ST_PROJECT_SHARED;
 }
+
+bool st_project_rules_choose(struct st_str rules)
+{
+    return st_project_verdict(rules, ST_STR("")) == ST_PROJECT_NOT_CHOSEN;
+}
+
+struct st_str st_project_owner(struct st_str name)
+{
+    struct st_str owner = name;
+    (void)st_take_last(&owner, '+');
+    if (st_text_starts(name, "+"))
+        return owner.n > 0 ? owner : (struct st_str){name.p, 1};
+
+    struct st_str rest = owner, host = st_take_until(&rest, '+');
+    return rest.n > 0 ? st_text_through(host, st_take_until(&rest, '+')) : host;
+}

@@ -33,5 +33,11 @@ void st_project_rule_add(struct st_buf *rules, struct st_project_rule rule);
 /* Whether the name begins with the place, in whole parts. A folder covers no name. */
 bool st_project_place_covers(struct st_str place, struct st_str name);
 enum st_project_verdict st_project_verdict(struct st_str rules, struct st_str name);
+/* Whether there are rules of `--only`, so that the user has named all that may leave. */
+bool st_project_rules_choose(struct st_str rules);
+
+/* The start of the name that says whose project it is: HOST+OWNER, or the host if no more than the project follows, or
+ * the folder of a local repository. Empty: the user has chosen the name. */
+struct st_str st_project_owner(struct st_str name);
 
 #endif

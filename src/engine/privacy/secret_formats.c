@@ -122,7 +122,7 @@ static struct st_found_secret token_at(struct st_str text, const struct token_fo
 
     bool is_placeholder = st_value_is_placeholder((struct st_str){body.p, size});
     return (struct st_found_secret){is_placeholder ? NULL : format->kind,
-                                    {text.p, text.n - body.n + size}};
+                                    .text = {text.p, text.n - body.n + size}};
 }
 
 /* The number of the bot in Base64, six characters for a time, and a signature. */
@@ -209,9 +209,9 @@ static struct st_found_secret secret_in_value(struct st_str before, struct st_st
         value.n--; /* it ends a sentence */
     const char *kind = value.n >= TOKEN_SIZE_MIN ? kind_by_form(value) : NULL;
     if (kind != NULL && st_value_is_random(value))
-        return (struct st_found_secret){kind, value};
+        return (struct st_found_secret){kind, .text = value};
     if (st_value_is_secret(before, value))
-        return (struct st_found_secret){ST_SECRET_BY_SHAPE, value};
+        return (struct st_found_secret){ST_SECRET_BY_SHAPE, .text = value};
     return none;
 }
 
@@ -222,7 +222,7 @@ static struct st_found_secret url_password_at(struct st_str text)
     struct st_str token = front(rest, st_is_alphanumeric), after = st_text_from(rest, token.n);
     bool is_user = st_text_starts(after, "@") || st_text_starts(after, ":x-oauth-basic@");
     if (is_user && token.n > URL_USER_SIZE_MAX && st_value_is_random(token))
-        return (struct st_found_secret){"a token in a URL", token};
+        return (struct st_found_secret){"a token in a URL", .text = token};
 
     struct st_str user = st_take_until(&rest, ':');
     struct st_str after_port = st_text_from(rest, front(rest, st_is_digit).n);
@@ -237,7 +237,7 @@ static struct st_found_secret url_password_at(struct st_str text)
     struct st_str password = {rest.p, (size_t)(at - rest.p)};
     if (st_str_equal(password, user) || !st_url_password_is_real(password))
         return none;
-    return (struct st_found_secret){"a password in a URL", password};
+    return (struct st_found_secret){"a password in a URL", .text = password};
 }
 
 static struct st_found_secret secret_at(struct st_str before, struct st_str text,
@@ -267,7 +267,7 @@ static struct st_found_secret secret_in_field(const struct st_field_reader *r)
     struct st_str password = r->field, rest = r->field;
     for (int tries = 0; tries < 2; tries++, password = rest) {
         if (st_value_is_password(st_field_context(r, password.p), password))
-            return (struct st_found_secret){"a password", password};
+            return (struct st_found_secret){"a password", password, .is_password = true};
         (void)st_take_until(&rest, '=');
     }
     return none;
@@ -320,7 +320,8 @@ bool st_secret_next(struct st_str *rest, struct st_found_secret *out)
         if (out->kind != NULL)
             out->text = st_field_bytes(&r, out->text);
         else
-            *out = (struct st_found_secret){"a private key", key_body(after_key_header(&r))};
+            *out =
+                (struct st_found_secret){"a private key", .text = key_body(after_key_header(&r))};
 
         if (out->text.n > 0) {
             (void)st_take_front(rest, (size_t)(out->text.p - rest->p) + out->text.n);

@@ -10,6 +10,7 @@
 struct st_found_secret {
     const char *kind;   /* such as "a GitHub token"; static */
     struct st_str text; /* the value, without the word that names it; points into the bytes */
+    bool is_password;   /* only the word before it makes it a secret */
 };
 
 /* Takes the next secret off *rest, with all that precedes it. False: there is none. */

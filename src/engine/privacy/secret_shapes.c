@@ -18,6 +18,11 @@
 /* The same for a clear label and a long value, as from the head of a table to its first row. */
 #define FAR_DISTANCE_MAX 12
 
+#define PICTURE_LINKS                                                                              \
+    "*.png?* *.jpg?* *.jpeg?* *.gif?* *.webp?* *.svg?* *.avif?* //lh*.googleusercontent.com/*"
+
+#define PICTURE_PARAMETERS "*?key= *&key= *&amp;key= *?token= *&token= *&amp;token="
+
 #define WORDS(...)     ((const char *const[]){__VA_ARGS__, NULL})
 #define PASSWORD_WORDS WORDS("password", "passwd", "pwd", "passphrase", "pgpassword")
 
@@ -239,11 +244,13 @@ static enum label label_of(struct st_str before, struct st_str word)
     struct st_str gap, kind = take_last_word(&before, &gap);
     if (st_text_trim(gap, " _-").n > 0)
         kind.n = 0; /* that word is of another phrase */
-    if (st_text_is_one_of(kind, WORDS("public", "pub", "publishable", "site", "host", "ssh", "gpg",
-                                      "pgp", "cache", "restore", "idempotency", "once", "dedup",
-                                      "dedupe", "op", "primary", "foreign", "partition", "sort",
-                                      "row", "object", "file", "item", "page", "next", "sync",
-                                      "continuation", "pagination", "fencing", "lock")))
+    if (st_text_is_one_of(kind,
+                          WORDS("public", "pub", "publishable", "site", "host", "ssh", "gpg", "pgp",
+                                "cache", "restore", "idempotency", "once", "dedup", "dedupe", "op",
+                                "primary", "foreign", "partition", "sort", "row", "object", "file",
+                                "item", "page", "next", "sync", "continuation", "pagination",
+                                "fencing", "lock", "doc", "docx", "document", "folder", "sheet",
+                                "spreadsheet", "obj", "parent")))
         return LABEL_NONE;
 
     bool is_of_variable = st_is_upper(word.p[1]) && st_str_equal(gap, ST_STR("_"));
@@ -258,7 +265,7 @@ static bool names_other_thing(struct st_str word)
     return st_text_is_one_of(word, WORDS("id", "ids", "uuid", "sid", "name", "file", "path", "url",
                                          "hash", "sha", "md", "h", "digest", "checksum",
                                          "fingerprint", "commit", "version", "address", "request",
-                                         "session", "image", "public", "ssh"));
+                                         "session", "image", "public", "ssh", "mint", "contract"));
 }
 
 /* Whether the punctuation between a word and a value shows that the word does not name the value. */
@@ -300,6 +307,22 @@ static bool ends_with_session_cookie(struct st_str before)
 {
     struct st_str line = st_take_last(&before, '\n');
     return st_name_is_one_of(line, "*cookie:*sess*= *cookie:*sid=");
+}
+
+/* "https://host/chart.png?token=": each reader of the page gets such a link, and it opens only that picture. */
+static bool is_in_picture_link(struct st_str before)
+{
+    struct st_str line = st_take_last(&before, '\n');
+    struct st_str link = st_take_last(&line, ':');
+    if (!st_text_starts(link, "//") || has_character(link, " \"')>,|"))
+        return false;
+    if (st_name_is_one_of(link, PICTURE_LINKS))
+        return true;
+
+    /* Markdown has "![TEXT](LINK)". */
+    struct st_str text = st_take_last(&line, '[');
+    return st_name_is_one_of(text, "*](http *](https") && st_name_is_one_of(line, "*!") &&
+           !has_character(text, ")");
 }
 
 /* Whether a clear label names the value directly: "token is ", "API_KEY_PROD=". */
@@ -382,8 +405,13 @@ bool st_value_is_secret(struct st_str before, struct st_str value)
     struct shape shape = shape_of(value);
     if (!is_random(value, shape) || is_public(value, shape))
         return false;
-    return is_prefixed_token(value) || is_named(before) ||
-           (!ends_with_digest(value) && is_near_label(before, distance_max_of(value, shape)));
+    if (is_prefixed_token(value))
+        return true;
+
+    if (is_named(before))
+        return !st_name_is_one_of(before, PICTURE_PARAMETERS) || !is_in_picture_link(before);
+    return !ends_with_digest(value) && is_near_label(before, distance_max_of(value, shape)) &&
+           !is_in_picture_link(before);
 }
 
 static bool follows_password_word(struct st_str before)

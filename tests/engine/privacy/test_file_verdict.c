@@ -127,6 +127,9 @@ static void test_names(void **state)
         {"auth.md|token-notes.md|monkey.txt|authors.csv|tokenizer.json|secretary.csv|"
          "auth/|auth/README.md|design-tokens/a.json",
          SHARED, SHARED},
+        {"design-tokens.json|x/designTokens.json|color_tokens.json|design-tokens.dark.yaml", SHARED,
+         SHARED},
+        {"secrets/design-tokens.json|design-tokens.env|tokens.json", CREDENTIALS, CREDENTIALS},
         {"token_counter.py|auth-flow.png|auth/login.py|password_reset.html", SHARED, ST_SKIP_TYPE},
         {"refresh_token.py", SHARED, CREDENTIALS},
 
@@ -253,8 +256,8 @@ static void test_what_arrives_without_consent(void **state)
 {
     (void)state;
     static const char *const free_names[] = {
-        "design-tokens.json", "secrets/plan.md",       "ca.pem",
-        "ca.pem.bak",         "memory/vendor/acme.md", "draft.tmp"};
+        "token_gmail.json", "secrets/plan.md",       "ca.pem",
+        "ca.pem.bak",       "memory/vendor/acme.md", "draft.tmp"};
     for (size_t i = 0; i < COUNT(free_names); i++) {
         assert_true(arrives(free_names[i], ST_TAKEN_BY_WHOLE_DIRECTORY));
         assert_false(arrives(free_names[i], ST_TAKEN_BY_DIRECTORY));

@@ -52,10 +52,27 @@ static void test_no_bytes_before_an_exception_undo_it(void **state)
     }
 }
 
+static void test_owners(void **state)
+{
+    (void)state;
+    static const char *const rows[][2] = {
+        {"github.com+acme+shop", "github.com+acme"},
+        {"gitlab.com+acme+team+shop", "gitlab.com+acme"},
+        {"host+shop", "host"},
+        {"+srv+git+shop", "+srv+git"},
+        {"+shop", "+"},
+        {"notes", ""},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
+        if (!st_str_equal(st_project_owner(st_str_of(rows[i][0])), st_str_of(rows[i][1])))
+            fail_msg("wrong owner of %s", rows[i][0]);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_verdicts),
+        cmocka_unit_test(test_owners),
         cmocka_unit_test(test_no_bytes_before_an_exception_undo_it),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

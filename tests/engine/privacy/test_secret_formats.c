@@ -55,6 +55,13 @@ static const struct {
     {"use [[key-<h32>]]", key},
     {"use [[<h32>-us14]]", key},
     {"use [[MT<a24>.G<a5>.<a38>]]", "a Discord bot token"},
+    /* a known format counts after a harmless word, and only a picture's own link is harmless */
+    {"doc_token: [[ghp_<a36>]]", github},
+    {"![](https://example.org/a.png?token=[[ghp_<a36>]])", github},
+    {"![](https://example.org/a.png?key=[[acme_live_<a32>]])", labelled},
+    {"![](https://example.org/a.png?api_key=[[<a32>]])", labelled},
+    {"[report](https://example.org/report?token=[[<a32>]])", labelled},
+    {"[![build](a.svg)](https://example.org/run?token=[[<a32>]])", labelled},
     /* shapes */
     {"use [[nvapi-<a64>]]", labelled},
     {"use [[acme_live_<a32>]]", labelled},
@@ -178,6 +185,18 @@ static const char *const harmless[] = {
     "password = get_password_from_s3v2()",
     "max_tokens: 128000, total tokens: 12345678901234567890123",
     "token model: claude-3-5-sonnet-20241022",
+    /* ids that are called tokens */
+    "the report has doc_token: <a27>",
+    "{\"folderToken\": \"<a27>\"}",
+    "spreadsheet_token=<a27>",
+    "Token mint: <a44>",
+    "the token mint is <a44>",
+    /* links to pictures */
+    "![](https://lh7-rt.googleusercontent.com/docsz/<a70>?key=<a22>)",
+    "https://files.example.org/o/chart.png?alt=media&token=" UUID,
+    "<img src=\"https://example.org/a.JPG?w=2&amp;token=<a32>\">",
+    "https://example.org/a.webp?refresh_token=<h8>&signature=<a27>",
+    "![a chart](https://example.org/render/7?token=<a32>)",
     /* lock files and pictures */
     "\"js-tokens\": {\"integrity\": \"sha512-<b86>==\"}",
     "github.com/a/token v1.2.0 h1:<b43>=",

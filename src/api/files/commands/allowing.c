@@ -48,7 +48,9 @@ int st_secret_allow(strata *s, const char *given)
     const struct st_file_entry *named = code == STRATA_OK ? st_files_entry(s, path) : NULL;
     const char *where = named != NULL ? named->path : path; /* its letter case may differ */
     for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
-        if (r->list[i].problem != ST_PROBLEM_SECRET || !st_path_is_within(r->list[i].path, where))
+        bool is_held =
+            r->list[i].problem == ST_PROBLEM_SECRET && !st_entry_is_held_as_ignored(&r->list[i]);
+        if (!is_held || !st_path_is_within(r->list[i].path, where))
             continue;
         if (r->list[i].refusal == ST_REFUSAL_SECRET && st_path_is_directory(where))
             st_lib_notice(s, "the answer covers %s, which seems to have a secret", r->list[i].path);

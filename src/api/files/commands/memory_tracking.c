@@ -1,6 +1,7 @@
 /* memory_tracking.c - see memory_tracking.h. */
 #include "api/files/commands/memory_tracking.h"
 
+#include "api/files/commands/new_owners.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/list/followed_links.h"
 #include "api/files/list/memory_state.h"
@@ -67,6 +68,10 @@ int st_memory_track_check(strata *s, const char *given, bool *has_ended_exceptio
     *has_ended_exception = false;
     if (!st_files_have_links(s) || st_files_relative_any(s, given, path) != STRATA_OK)
         return STRATA_OK;
+
+    int code = st_new_owner_answer(s, path, true, has_ended_exception);
+    if (code != STRATA_OK || *has_ended_exception)
+        return code;
     if (st_path_is_of_local_project(s, path))
         return refuse_for_rule(s, given);
 
@@ -75,9 +80,12 @@ int st_memory_track_check(strata *s, const char *given, bool *has_ended_exceptio
         return STRATA_OK;
 
     bool is_all = strcmp(path, "projects/") == 0;
-    int code = is_all ? st_exception_end(s, ST_LINKED_MEMORY, has_ended_exception)
-                      : end_project_exception(s, given, path, has_ended_exception);
-    *has_ended_exception |= is_all;
+    code = is_all ? st_exception_end(s, ST_LINKED_MEMORY, has_ended_exception)
+                  : end_project_exception(s, given, path, has_ended_exception);
+    if (code == STRATA_OK && is_all && !*has_ended_exception) {
+        *has_ended_exception = true;
+        return st_new_owners_agree_to_all(s);
+    }
     if (code == STRATA_OK)
         st_lib_notice(s, "a project's memory is shared from its next session on, or now with "
                          "`strata share --clients`, which also says what stays");

@@ -7,6 +7,7 @@ library_sources += files(
   'hooks.c',
   'join_answer.c',
   'memory_tracking.c',
+  'new_owners.c',
   'offer_answer.c',
   'own_changes.c',
   'plain_edits.c',

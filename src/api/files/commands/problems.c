@@ -89,6 +89,8 @@ int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_prob
     int code = STRATA_OK;
     for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
         const struct st_file_entry *e = &r->list[i];
+        if (st_entry_is_held_as_ignored(e))
+            continue;
         if (e->problem != ST_PROBLEM_NONE && e->problem != ST_PROBLEM_LEFT_OUT)
             code = visit_problem(s, e, visit, arg);
         else if (e->file.guessed_ms != 0 && !e->file.held)
@@ -113,7 +115,7 @@ static void remark_on_file(const struct st_file_entry *e, st_track_remark_visit 
                                        NULL});
 }
 
-/* As in Git, a file stays tracked when it becomes ignored. */
+/* A file stays tracked when a later rule would skip it. */
 static int each_still_shared(strata *s, st_track_remark_visit *visit, void *arg)
 {
     ST_AUTO(st_path_candidates_release) struct st_path_candidates listed = {0};

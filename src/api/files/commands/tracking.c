@@ -5,6 +5,7 @@
 #include "api/files/clients/long_indexes.h"
 #include "api/files/clients/own_memory.h"
 #include "api/files/commands/memory_tracking.h"
+#include "api/files/commands/new_owners.h"
 #include "api/files/git/activity.h"
 #include "api/files/git/directory_questions.h"
 #include "api/files/git/encrypted_paths.h"
@@ -21,6 +22,7 @@
 #include "api/files/rules/file_facts.h"
 #include "api/files/rules/home_leaks.h"
 #include "api/files/rules/ignore_rules.h"
+#include "api/files/rules/ignored_shared.h"
 #include "api/files/rules/new_entries.h"
 #include "api/files/rules/scan.h"
 #include "api/files/rules/unreceived.h"
@@ -394,6 +396,8 @@ static int track_directory(strata *s, const char *given, bool is_whole)
     }
 
     if (code == STRATA_OK)
+        code = st_ignored_shared_review(s, path);
+    if (code == STRATA_OK)
         code = adopt_files(s);
     if (code == STRATA_OK)
         code = settle_directory(s, path, ST_PROBLEM_NONE, false);
@@ -474,8 +478,10 @@ static int track_view(strata *s, struct st_file_entry *e)
 static int track_file(strata *s, const char *given)
 {
     char path[ST_PATH_SIZE];
-    bool was_excepted = false;
+    bool was_excepted = false, was_ignored;
     int code = find_file(s, given, path);
+    if (code == STRATA_OK)
+        code = st_ignored_shared_keep(s, path, &was_ignored);
     if (code == STRATA_OK)
         code = remove_exception(s, path, &was_excepted);
     if (code != STRATA_OK)
@@ -535,8 +541,12 @@ static int track_file(strata *s, const char *given)
 
 static int track_given(strata *s, const char *given)
 {
-    bool is_kept_rule = false;
-    int code = given[0] == '!' ? st_kept_rule_remove(s, given, &is_kept_rule) : STRATA_OK;
+    bool is_answer = false, is_kept_rule = false;
+    int code = given[0] == '!' ? st_ignored_shared_keep(s, given + 1, &is_answer) : STRATA_OK;
+    if (code == STRATA_OK && is_answer)
+        return adopt_files(s);
+    if (code == STRATA_OK && given[0] == '!')
+        code = st_kept_rule_remove(s, given, &is_kept_rule);
     if (code != STRATA_OK)
         return code;
 
@@ -781,12 +791,33 @@ int st_track_except(strata *s, const char *given)
     return st_files_end(s, code);
 }
 
+/* The answer to the question about an ignore rule. *is_answer: there was one. */
+static int except_ignored(strata *s, const char *rule, bool *is_answer)
+{
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
+    int code = st_ignored_shared_list(s, rule, &names);
+    *is_answer = names.n > 0;
+    for (struct st_str rest = st_buf_str(&names); code == STRATA_OK && rest.n > 0;)
+        code = untrack_path(s, st_path_in(s->files->root, "%s", st_take_until(&rest, '\0').p).text,
+                            true);
+    return code;
+}
+
 int strata_untrack(strata *s, const char *given)
 {
     ST_ENTER(s);
     int code = st_files_begin(s);
     if (code != STRATA_OK)
         return code;
+
+    bool is_answer;
+    char path[ST_PATH_SIZE];
+    code = except_ignored(s, given, &is_answer);
+    if (code == STRATA_OK && !is_answer && st_files_have_links(s) &&
+        st_files_relative_any(s, given, path) == STRATA_OK)
+        code = st_new_owner_answer(s, path, false, &is_answer);
+    if (code != STRATA_OK || is_answer)
+        return st_files_end(s, code);
 
     bool may_be_pattern = is_pattern(s, given);
     if (may_be_pattern && remove_rule(s, given))

@@ -72,12 +72,6 @@ static struct st_str oldest_move(struct st_git *git, struct st_buf *said)
     return st_take_last(&entries, '\n');
 }
 
-bool st_history_is_of_share(struct st_git *git)
-{
-    ST_AUTO(st_buf_release) struct st_buf said = st_buf_new();
-    return st_str_equal(oldest_move(git, &said), ST_STR(">")) || has_root_of_share(git);
-}
-
 /* `share` adds only origin. */
 static bool was_begun_by_share(struct st_git *git)
 {

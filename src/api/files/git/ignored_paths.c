@@ -1,7 +1,7 @@
-/* ignored_paths.c - asks Git which paths its ignore rules match. */
+/* ignored_paths.c - asks Git which paths the user's ignore rules match. Strata's lines for what stays local do not count. */
 #include "api/files/git/ignored_paths.h"
 
-#include "api/files/git/file_questions.h"
+#include "api/files/git/exclude.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/list/followed_links.h"
 #include "base/git/git_layout.h"
@@ -53,21 +53,115 @@ static size_t spelling_count(const char *name)
     return st_path_is_ascii(name) ? 1 : ST_SPELLINGS;
 }
 
-/* Takes the answers for one name. Each has the fields source, line, pattern and path. */
+struct answer {
+    struct st_str source, line, pattern, path;
+};
+
+static struct answer take_answer(struct st_str *answers)
+{
+    struct answer answer;
+    answer.source = st_take_until(answers, '\0');
+    answer.line = st_take_until(answers, '\0');
+    answer.pattern = st_take_until(answers, '\0');
+    answer.path = st_take_until(answers, '\0');
+    return answer;
+}
+
+/* Takes the answers for one name. */
 static bool take_verdict(struct st_str *answers, size_t count)
 {
     bool is_ignored = false;
     for (size_t i = 0; i < count; i++) {
-        struct st_str fields[4];
-        for (size_t k = 0; k < 4; k++)
-            fields[k] = st_take_until(answers, '\0');
-
         /* A negation matches only its own spelling, so a rule such as `*` must not count for the others. */
-        struct st_str pattern = fields[2];
+        struct st_str pattern = take_answer(answers).pattern;
         if (pattern.n > 0 && (i == 0 || !st_path_is_ascii(pattern.p)))
             is_ignored |= pattern.p[0] != '!';
     }
     return is_ignored;
+}
+
+static struct st_pathname scratch_folder(const strata *s)
+{
+    uint64_t unique = 0;
+    (void)st_env_posix()->random(NULL, &unique, sizeof unique);
+    return st_path_in(s->files->home, "ignoring-%016" PRIx64, unique);
+}
+
+static bool make_common_dir(const char *dir, struct st_str exclude)
+{
+    return st_directory_make(dir, 0700) && st_directory_make(st_path_in(dir, "refs").text, 0700) &&
+           st_directory_make(st_path_in(dir, "objects").text, 0700) &&
+           st_directory_make(st_path_in(dir, "info").text, 0700) &&
+           st_file_write(st_path_in(dir, "info/exclude").text, ST_FILE_NEW, exclude);
+}
+
+/* Git names only the first rule that decides, so one of Strata's lines could hide a rule of the user. No option leaves
+ * out info/exclude. Therefore Git gets a common directory with a copy that lacks those lines, and the real settings. */
+static enum st_code run_with_users_rules(strata *s, struct st_git *git, struct st_git_call call)
+{
+    ST_AUTO(st_buf_release) struct st_buf exclude = st_buf_new();
+    char common[ST_PATH_SIZE];
+    if (!st_git_common_dir(git->dir, common) ||
+        !st_exclude_read_without_staying(st_path_in(common, "info/exclude").text, &exclude))
+        return st_git_must(git, &call);
+
+    ST_AUTO(st_buf_release) struct st_buf variable = st_buf_new(), setting = st_buf_new();
+    struct st_pathname scratch = scratch_folder(s);
+    st_buf_printf(&variable, "GIT_COMMON_DIR=%s", scratch.text);
+    st_buf_printf(&setting, "include.path=%s/config", common);
+    const char *const environment[] = {variable.p, NULL}, *const settings[] = {setting.p, NULL};
+
+    /* A handle that cannot write records nothing either, so the plain answer serves it. */
+    bool has_memory = !exclude.failed && !variable.failed && !setting.failed;
+    bool is_made = has_memory && make_common_dir(scratch.text, st_buf_str(&exclude));
+    if (is_made) {
+        call.environment = environment;
+        git->settings = settings;
+    }
+    enum st_code code = is_made || s->log.read_only
+                            ? st_git_must(git, &call)
+                            : st_fail(git->fault, ST_IO, "cannot create %s", scratch.text);
+    git->settings = NULL;
+    st_tree_remove(scratch.text);
+    return code;
+}
+
+/* `names` are as Git needs them. `said` gets an answer for each. */
+static int ask_git(strata *s, const char *top, struct st_str names, struct st_buf *said)
+{
+    /* A repository that was made on another disk may lack core.ignoreCase. */
+    struct st_git git;
+    struct st_fault fault;
+    const char *const *args = ST_GIT_ARGS("-c", "core.ignoreCase=true", "--work-tree=.",
+                                          "check-ignore", "--no-index", "-vnz", "--stdin");
+    struct st_git_call call = {st_ignores_case(s->files->root) ? args : args + 2, .input = names,
+                               .out = said, .may_say_no = true};
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, top, &fault);
+    if (find_git_dir(s, git.dir) && run_with_users_rules(s, &git, call) != ST_OK)
+        return st_lib_fault(s, &fault);
+    return STRATA_OK;
+}
+
+int st_git_deciding_rules(strata *s, struct st_str paths, struct st_buf *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new(), said = st_buf_new();
+    for (struct st_str rest = paths; rest.n > 0;) {
+        struct st_pathname name = spelled_for_git("", st_take_until(&rest, '\0'));
+        if (!is_behind_link(s->files->root, name.text, ""))
+            st_buf_add_item(&names, st_str_of(name.text));
+    }
+
+    int code = ask_git(s, s->files->root, st_buf_str(&names), &said);
+    for (struct st_str answers = st_buf_str(&said); paths.n > 0;) {
+        struct st_str path = st_take_until(&paths, '\0');
+        bool was_asked = !is_behind_link(s->files->root, spelled_for_git("", path).text, "");
+        struct st_str pattern = was_asked ? take_answer(&answers).pattern : ST_STR("");
+        bool has_rule = pattern.n > 0 && pattern.p[0] != '!';
+        struct st_str folder = {path.p, path.n - st_name_of_path(path.p).n};
+        struct st_str place = folder.n > 0 ? folder : path;
+        st_buf_add_item(out, has_rule ? pattern : place);
+    }
+    return names.failed || out->failed ? st_lib_no_memory(s) : code;
 }
 
 /* Asks about `prefix` and each of the paths, in a worktree whose top is `top`. */
@@ -89,24 +183,11 @@ static int check_ignore(strata *s, const char *top, const char *prefix, struct s
             st_buf_add_item(&names, st_str_of(st_path_spelled(root, name.text, i).text));
     }
 
-    /* A repository that was made on another disk may lack core.ignoreCase. */
-    struct st_git git;
-    struct st_fault fault;
-    const char *const args[] = {"-c",
-                                "core.ignoreCase=true",
-                                "--work-tree=.",
-                                "check-ignore",
-                                "--no-index",
-                                "-vnz",
-                                "--stdin",
-                                NULL};
-    struct st_git_call call = {st_ignores_case(root) ? args : args + 2, .input = st_buf_str(&names),
-                               .out = &said, .may_say_no = true};
-    st_git_init_at(&git, ST_GIT_FOR_RECORDS, top, &fault);
     if (asked.failed || names.failed)
         return st_lib_no_memory(s);
-    if (find_git_dir(s, git.dir) && st_git_must(&git, &call) != ST_OK)
-        return st_lib_fault(s, &fault);
+    int code = ask_git(s, top, st_buf_str(&names), &said);
+    if (code != STRATA_OK)
+        return code;
 
     /* Git answers in the order of the questions. */
     for (struct st_str rest = st_buf_str(&asked), answers = st_buf_str(&said);
@@ -122,7 +203,14 @@ static int check_in_worktree(strata *s, const char *folder, struct st_str paths,
 {
     const char *root = s->files->root;
     int code = check_ignore(s, root, folder, paths, out);
-    if (code != STRATA_OK || out->n == 0 || folder[0] == '\0' || !st_git_ignores(s, folder))
+    if (code != STRATA_OK || out->n == 0 || folder[0] == '\0')
+        return code;
+
+    /* The folder may not exist yet, so it keeps its slash. */
+    ST_AUTO(st_buf_release) struct st_buf said = st_buf_new();
+    code = ask_git(s, root, st_str_of(st_path_in(".", "%s", folder).text), &said);
+    struct st_str answers = st_buf_str(&said);
+    if (code != STRATA_OK || !take_verdict(&answers, 1))
         return code;
 
     /* Git ignores the whole directory, and yet the operator tracks it. So only the ignore files
@@ -149,9 +237,7 @@ static bool make_worktree(const char *top, struct st_str rules, const char *fold
 int st_git_ignored_by(strata *s, struct st_str rules, const char *folder, struct st_str paths,
                       struct st_buf *out)
 {
-    uint64_t unique = 0;
-    (void)st_env_posix()->random(NULL, &unique, sizeof unique);
-    struct st_pathname top = st_path_in(s->files->home, "ignoring-%016" PRIx64, unique);
+    struct st_pathname top = scratch_folder(s);
     int code = make_worktree(top.text, rules, folder, paths)
                    ? check_ignore(s, top.text, folder, paths, out)
                    : st_lib_fail_system(s, -errno, "create", top.text);
@@ -164,8 +250,7 @@ int st_git_ignored_by(strata *s, struct st_str rules, const char *folder, struct
 static void add_rules_in(const char *path, struct st_str folder, struct st_buf *out)
 {
     ST_AUTO(st_buf_release) struct st_buf file = st_buf_new();
-    struct st_fault ignored; /* most folders have none */
-    (void)st_file_get(path, ST_FILE_SIZE_MAX, &file, NULL, &ignored);
+    (void)st_exclude_read_without_staying(path, &file);
     for (struct st_str rest = st_buf_str(&file), line; st_line_next(&rest, &line);)
         if (!st_str_equal(line, ST_STR(ST_PROJECTS_PATTERN)))
             st_ignore_lines_add(folder, line, out);

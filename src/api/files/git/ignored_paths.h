@@ -12,6 +12,9 @@ int st_git_ignored_below(strata *s, const char *folder, struct st_str paths, str
 /* The same for a worktree whose only .gitignore has this text. */
 int st_git_ignored_by(strata *s, struct st_str rules, const char *folder, struct st_str paths,
                       struct st_buf *out);
+/* Appends the rule that ignores each of these paths below the top, with a NUL. Git names none behind a link, so there
+ * the path's folder stands for it. */
+int st_git_deciding_rules(strata *s, struct st_str paths, struct st_buf *out);
 /* As st_git_ignored_below(), by the rules of the repositories around an absolute DIR/ of a client. */
 int st_git_ignored_around(strata *s, const char *folder, struct st_str paths, struct st_buf *out);
 

@@ -8,6 +8,7 @@ library_sources += files(
   'exclude.c',
   'file_questions.c',
   'git_listings.c',
+  'guard_settings.c',
   'head_files.c',
   'home_repository.c',
   'hook_marks.c',

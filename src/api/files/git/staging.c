@@ -236,25 +236,49 @@ static bool is_of_rule(const struct st_file_entry *e)
     return e->scope != ST_SCOPE_LOCAL && !e->file.is_named;
 }
 
-/* Strata stages only files that HEAD lacks. The others are the user's, and removing one would stage its deletion. */
-static void unstage(strata *s, struct st_map *paths)
+static bool is_covered(const struct st_map *paths, struct st_str path)
+{
+    while (path.n > 0 && st_map_get(paths, 0, path) == 0)
+        (void)st_take_last(&path, '/');
+    return path.n > 0;
+}
+
+/* Takes only files that HEAD lacks, because removing another would stage its deletion. Releases the map. */
+static void unstage_added(strata *s, struct st_map *paths)
 {
     ST_AUTO(st_buf_release) struct st_buf added = st_buf_new(), ours = st_buf_new();
     const char *const list[] = {
         "diff", "--cached", "--name-only", "--no-renames", "--diff-filter=A", "-z", NULL};
     int code = STRATA_OK;
-    if (paths->count > 0 && st_git_stages_new_files(s))
+    if (paths->count > 0)
         code = st_files_run_git(s, &(struct st_git_call){list, .out = &added});
 
     for (struct st_str rest = st_buf_str(&added); rest.n > 0;) {
         struct st_str path = st_take_until(&rest, '\0');
-        if (st_map_get(paths, 0, path) != 0)
+        if (is_covered(paths, path))
             st_buf_add_item(&ours, path);
     }
     if (code != STRATA_OK || run_update_index(s, "--force-remove", &ours) != STRATA_OK)
         st_lib_notice(s, "check `git status` for staged files that must stay local: %s",
                       s->error.message);
     (void)st_map_release(paths);
+}
+
+/* Undoes what Strata has staged. */
+static void unstage(strata *s, struct st_map *paths)
+{
+    if (paths->count > 0 && st_git_stages_new_files(s))
+        unstage_added(s, paths);
+    else
+        (void)st_map_release(paths);
+}
+
+void st_git_unstage_covered(strata *s, struct st_str names)
+{
+    struct st_map paths = {0};
+    while (names.n > 0)
+        *st_map_at(&paths, 0, st_take_until(&names, '\0')) = 1;
+    unstage_added(s, &paths);
 }
 
 void st_git_unstage_excepted(strata *s, const char *exception)

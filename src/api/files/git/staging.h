@@ -13,6 +13,8 @@ void st_git_stage_new_files(strata *s);
 bool st_git_staging_is_due(const strata *s);
 /* Takes the uncommitted files out of the index whose entries this exception has just dropped. */
 void st_git_unstage_excepted(strata *s, const char *exception);
+/* The same for these files and folders, whoever has staged them. Each has a NUL, and no final slash. */
+void st_git_unstage_covered(strata *s, struct st_str names);
 
 /* Ends the conflicts that an autostash has left between shared deletions and shared edits. Sets `is_new` of the
  * uncommitted files that have left the index. */

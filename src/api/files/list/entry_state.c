@@ -160,10 +160,17 @@ bool st_files_has_any_present(const struct st_file_list *r)
     return false;
 }
 
+bool st_entry_is_held_as_ignored(const struct st_file_entry *e)
+{
+    return e->problem == ST_PROBLEM_SECRET && e->refusal == ST_REFUSAL_NESTED;
+}
+
 const char *st_entry_why_held_back(const struct st_file_entry *e)
 {
     if (!st_entry_has_text(e) || e->is_dropped)
         return NULL;
+    if (st_entry_is_held_as_ignored(e))
+        return "on hold, because Git ignores it";
 
     switch (e->problem) {
     case ST_PROBLEM_LEFT_OUT:

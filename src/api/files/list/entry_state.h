@@ -15,6 +15,8 @@ bool st_files_have_whole_directory(const struct st_file_list *r);
 /* Whether a tracked file is on disk, as far as the current update knows. */
 bool st_files_has_any_present(const struct st_file_list *r);
 
+/* Whether an update has left the file alone for a new ignore rule, whose pending item covers it. */
+bool st_entry_is_held_as_ignored(const struct st_file_entry *e);
 /* Why the last update has held the file back; NULL: it has not. A file that is left out is not held back,
  * because no replica misses an edit of it. */
 const char *st_entry_why_held_back(const struct st_file_entry *e);

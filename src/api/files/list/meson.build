@@ -6,5 +6,6 @@ hot_sources += files(
   'grant_marks.c',
   'linked_worktree.c',
   'memory_state.c',
+  'project_owners.c',
   'worktree.c',
 )

@@ -99,6 +99,13 @@ static void add_records(strata *s)
     st_lib_end(s);
 }
 
+bool st_secret_is_shared(strata *s, const struct st_found_secret *secret)
+{
+    if (!is_known(s, secret))
+        add_records(s);
+    return is_known(s, secret);
+}
+
 /* --- screening -------------------------------------------------------------------------------- */
 
 /* Cuts the common start and end off both texts, except for the context. So the time to screen a
@@ -145,10 +152,7 @@ bool st_new_secret_find(strata *s, struct st_outgoing_text outgoing, struct st_f
     do {
         bool stays_here = unrecorded.n > 0 && memmem(unrecorded.p, unrecorded.n, secret->text.p,
                                                      secret->text.n) != NULL;
-        if (stays_here || is_known(s, secret))
-            continue;
-        add_records(s);
-        if (!is_known(s, secret))
+        if (!stays_here && !st_secret_is_shared(s, secret))
             return true;
     } while (st_secret_next(&rest, secret));
     return false;

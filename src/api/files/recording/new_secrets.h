@@ -26,6 +26,8 @@ bool st_path_is_of_whole(strata *s, const char *path);
 /* Finds the first secret that is not known. It points into the text. Must not run within a read. */
 bool st_new_secret_find(strata *s, struct st_outgoing_text outgoing,
                         struct st_found_secret *secret);
+/* Whether this one is known. Must not run within a read either. */
+bool st_secret_is_shared(strata *s, const struct st_found_secret *secret);
 /* The secrets of this text count as known, until the lock of the worktree is released. */
 void st_secrets_add_known(strata *s, struct st_str text);
 /* Fails with STRATA_DENIED, and with words that do not quote the secret. `text` has it, and gives it a

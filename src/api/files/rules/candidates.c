@@ -7,6 +7,7 @@
 #include "api/files/rules/erased_paths.h"
 #include "api/files/rules/file_facts.h"
 #include "api/files/rules/home_leaks.h"
+#include "api/files/rules/ignored_shared.h"
 #include "api/files/rules/new_entries.h"
 #include "base/os/path_names.h"
 #include "engine/strong/rules/glob.h"
@@ -146,7 +147,7 @@ const char *st_nested_reason(strata *s, const char *path)
 
 bool st_entry_is_paused(strata *s, const struct st_file_entry *e)
 {
-    if (st_entry_is_of_client(s, e))
+    if (st_entry_is_of_client(s, e) || st_ignored_shared_is_held(s, e->path))
         return true;
     return e->is_whole && e->scope == ST_SCOPE_DIRECTORY && !e->file.is_named &&
            st_nested_reason(s, e->path) != NULL;

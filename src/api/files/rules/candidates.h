@@ -53,8 +53,8 @@ bool st_path_is_in_directory(strata *s, const char *path);
 unsigned st_foreign_signs(strata *s, struct st_str folder, unsigned wanted);
 /* "nested repository" or the like, if each rule for this path skips it for such a folder; else NULL. */
 const char *st_nested_reason(strata *s, const char *path);
-/* Whether the file was shared with `--all` before its folder became such a one, or is a client's own
- * (home_leaks.c). Then it is neither recorded nor written, like the new files there. It keeps its entry, so its
+/* Whether the file was shared with `--all` before its folder became such a one, is a client's own
+ * (home_leaks.c), or is on hold as ignored (ignored_shared.c). Then it is neither recorded nor written, like the new files there. It keeps its entry, so its
  * edits can be merged later. */
 bool st_entry_is_paused(strata *s, const struct st_file_entry *e);
 /* Whether it stays here for a reason of its own. Of paused files, only the folder is named. */

@@ -5,6 +5,7 @@
 #include "api/files/clients/own_memory.h"
 #include "api/files/disk/replacing.h"
 #include "api/files/git/encrypted_paths.h"
+#include "api/files/git/exclude.h"
 #include "api/files/git/ignored_paths.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/list/followed_links.h"
@@ -12,7 +13,7 @@
 #include "api/files/rules/candidates.h"
 #include "api/files/rules/erased_paths.h"
 #include "api/files/rules/ignore_rules.h"
-#include "api/files/rules/rule_store.h"
+#include "api/files/rules/kept_from_git.h"
 #include "api/files/versions/known_lines.h"
 #include "api/files/versions/presence.h"
 #include "api/files/versions/stored_text.h"
@@ -56,6 +57,7 @@ static struct st_pathname remembered_file(const strata *s)
 void st_ignored_names_forget(strata *s)
 {
     (void)st_file_remove(remembered_file(s).text);
+    st_kept_from_git_look_again(s);
 }
 
 void st_facts_remember(struct st_fact_finder *f, const char *path)
@@ -98,7 +100,7 @@ static int match_clone_excludes(struct st_fact_finder *f, struct st_str paths, s
 {
     ST_AUTO(st_buf_release) struct st_buf file = st_buf_new(), rules = st_buf_new();
     struct st_pathname clone = st_path_in(f->s->files->root, "%s", f->folder.text);
-    st_rule_file_read(st_git_own_file(clone.text, "info/exclude").text, &file);
+    (void)st_exclude_read_without_staying(st_git_own_file(clone.text, "info/exclude").text, &file);
     st_ignore_lines_add(st_str_of(f->folder.text), st_buf_str(&file), &rules);
     return rules.n > 0 ? st_git_ignored_by(f->s, st_buf_str(&rules), f->folder.text, paths, out)
                        : STRATA_OK;

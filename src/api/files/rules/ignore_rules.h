@@ -4,6 +4,8 @@
 
 #include "api/files/list/worktree.h"
 
+/* The rules that this worktree has seen. It is written only if they change. */
+struct st_pathname st_ignore_rules_file(const strata *s);
 /* Sends this worktree's ignore rules, and adopts those of other replicas. */
 [[nodiscard]] int st_ignore_rules_update(strata *s, bool *has_changed);
 /* Makes the top .gitignore of a linked worktree count for the whole replica. Needs no lock. */

@@ -8,6 +8,8 @@ library_sources += files(
   'folder_owners.c',
   'home_leaks.c',
   'ignore_rules.c',
+  'ignored_shared.c',
+  'kept_from_git.c',
   'left_out.c',
   'line_sketch.c',
   'new_entries.c',

@@ -14,6 +14,8 @@
 #include "api/files/rules/claude_imports.h"
 #include "api/files/rules/file_facts.h"
 #include "api/files/rules/ignore_rules.h"
+#include "api/files/rules/ignored_shared.h"
+#include "api/files/rules/kept_from_git.h"
 #include "api/files/rules/left_out.h"
 #include "api/files/rules/new_folders.h"
 #include "api/files/rules/private_files.h"
@@ -329,6 +331,7 @@ static int scan_level(strata *s, size_t first, unsigned flags, struct st_path_ca
 
     /* The folders of later levels have waited with the one above them. */
     int code = st_path_candidates_judge(s, &found);
+    st_kept_from_git_note(s, &found);
     if (code == STRATA_OK && first == 0)
         st_new_folders_defer(s, &found, (flags & ST_FILES_AWAIT_QUIET) != 0);
     for (size_t i = 0; code == STRATA_OK && i < found.count; i++) {
@@ -348,7 +351,7 @@ static int scan_level(strata *s, size_t first, unsigned flags, struct st_path_ca
     return code;
 }
 
-/* A file that was always refused has never left. So unlike a shared one, it follows a new ignore rule. */
+/* A file that was always refused has never left. So unlike a shared one, it follows a new ignore rule without a question. */
 static int drop_ignored_refusals(strata *s)
 {
     ST_AUTO(st_path_candidates_release) struct st_path_candidates refused = {0};
@@ -369,16 +372,23 @@ static int drop_ignored_refusals(strata *s)
 int st_folders_follow_ignore_rules(strata *s)
 {
     struct st_file_list *r = &s->files->registry;
+    bool has_exclude_changed = false;
     for (struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
         uint64_t before_ns = e->directory.exclude_ns;
         e->directory.exclude_ns = exclude_ns(s, e);
-        s->files->changed_tracked |= before_ns != e->directory.exclude_ns;
+        has_exclude_changed |= before_ns != e->directory.exclude_ns;
         if (before_ns != 0 && before_ns != e->directory.exclude_ns)
             st_folders_look_again(s, e->path);
     }
 
+    s->files->changed_tracked |= has_exclude_changed;
+
     bool has_changed;
     int code = st_ignore_rules_update(s, &has_changed);
+    if (has_changed)
+        st_ignored_names_forget(s);
+    if (code == STRATA_OK)
+        code = st_ignored_shared_follow(s, has_changed || has_exclude_changed);
     if (code != STRATA_OK || !has_changed)
         return code;
 
@@ -388,7 +398,6 @@ int st_folders_follow_ignore_rules(strata *s)
             e->looked_ns = SCAN_AGAIN;
             st_files_changed(s, e);
         }
-    st_ignored_names_forget(s);
     return drop_ignored_refusals(s);
 }
 
@@ -418,7 +427,11 @@ int st_folders_scan(strata *s, unsigned flags)
     bool has_changed = false;
     if (code == STRATA_OK && count_ignore_files(r) > ignore_file_count)
         code = st_ignore_rules_update(s, &has_changed);
-    return code == STRATA_OK && has_changed ? drop_ignored_refusals(s) : code;
+    if (code != STRATA_OK || !has_changed)
+        return code;
+
+    code = st_ignored_shared_follow(s, true);
+    return code == STRATA_OK ? drop_ignored_refusals(s) : code;
 }
 
 /* --- naming what is skipped ------------------------------------------------------------------- */

@@ -16,6 +16,7 @@
 #include "api/files/list/linked_worktree.h"
 #include "api/files/rules/claude_imports.h"
 #include "api/files/rules/erased_paths.h"
+#include "api/files/rules/kept_from_git.h"
 #include "api/files/rules/new_folders.h"
 #include "api/files/rules/news.h"
 #include "api/files/rules/rule_store.h"
@@ -406,7 +407,7 @@ static int update_once(strata *s, unsigned flags, bool *again)
     bool dirty = scans(flags) && (st_git_head_mark(s) != r->git_mark || st_git_has_acted(s));
     dirty = dirty || rules_have_changed(s, flags) || st_memory_folders_are_due(s);
     dirty = dirty || (scans(flags) && st_git_staging_is_due(s));
-    dirty = dirty || has_dirty_entry(s, flags);
+    dirty = dirty || has_dirty_entry(s, flags) || st_kept_from_git_is_due(s);
     if (!dirty && !look(s, flags).moved && !st_late_writes_due(s))
         return STRATA_OK;
     /* Receive first, so that lines which Git has put into a tracked file are known. */

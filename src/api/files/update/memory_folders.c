@@ -382,6 +382,8 @@ static bool may_link(strata *s, const char *slug, const char *name)
     bool is_in_doubt = st_exists(st_memory_state_file(root, ST_MEMORY_DOUBTS, slug).text);
     if (name[0] == '\0' || is_in_doubt || st_path_is_of_local_project(s, link_of(name).text))
         return false;
+    if (!st_project_owner_is_agreed(root, name))
+        return false;
 
     /* Two profiles may have one projects/, through a link of the user's. */
     struct st_pathname real, owner;

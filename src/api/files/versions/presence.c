@@ -35,6 +35,22 @@ enum st_code st_tracked_paths_below(strata *s, const char *prefix, struct st_buf
                     &(struct path_listing){out, 0});
 }
 
+int st_recorded_paths_covered(strata *s, const char *name, struct st_buf *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf start = st_buf_new(), paths = st_buf_new();
+    st_buf_add_str(&start, st_text_trim(st_str_of(name), "/"));
+    int code = st_lib_begin(s);
+    if (code == STRATA_OK)
+        code = st_lib_end_with(s, st_tracked_paths_below(s, st_buf_text(&start), &paths));
+
+    for (struct st_str rest = st_buf_str(&paths); rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\0');
+        if (path.n == start.n || path.p[start.n] == '/')
+            st_buf_add_item(out, path);
+    }
+    return code;
+}
+
 bool st_tracked_was_created(const struct st_tracked *t)
 {
     return t->now.edits > 0 || (t->presence.is_written && !t->presence.is_view);

@@ -16,5 +16,7 @@ enum st_file_problem st_tracked_shared_problem(const struct st_tracked *t);
 
 /* Within a read: appends each path with records that begins with `prefix`, and a NUL. "./": all. */
 enum st_code st_tracked_paths_below(strata *s, const char *prefix, struct st_buf *out);
+/* The same outside a read, for a file, or for a folder with or without its slash. */
+int st_recorded_paths_covered(strata *s, const char *name, struct st_buf *out);
 
 #endif

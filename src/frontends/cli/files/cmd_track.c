@@ -317,7 +317,7 @@ const struct cli_command cli_track_commands[] = {
      "Strata skips dot files, dependencies, nested repositories, credentials, what Git ignores, and "
      "files that make tools run commands. It lists what it skips, here and on other replicas. "
      "Backups of a skipped file are skipped too. The rules of .gitignore reach the other replicas, "
-     "which adopt them; `track '!RULE'` removes an adopted one.\n\n"
+     "which adopt them; `track '!RULE'` removes an adopted one, or goes on sharing the files that a new rule has put on hold.\n\n"
      "--all adds scripts, package manifests, other text and binary files; each replica has to choose "
      "it.\n\n"
      "A save is put on hold if it seems to have a secret, is a copy of a private file, or is an "
@@ -336,7 +336,7 @@ const struct cli_command cli_track_commands[] = {
      cmd_track, CLI_PAGE_LISTS},
     {"untrack", "FILE ...", 1, 1024, {NULL}, "stop tracking a file, pattern or directory",
      "The files stay as they are, and so does their history. A file or DIR/ within a tracked "
-     "directory is excluded on this replica, until you track it again.",
+     "directory is excluded on this replica, until you track it again. If `strata pending` asks about an ignore rule, name the rule to exclude its files.",
      {{"strata untrack MEMORY.md", "make it an ordinary file again"}}, cmd_untrack, CLI_OPENS},
     {"append", "FILE TEXT", 2, 2, {NULL}, "append a line to a file",
      "Appends the text in one write. Once the command has answered, the text is on disk. Many "

@@ -2,56 +2,8 @@
 #include "frontends/cli/files/commit_guard.h"
 
 #include "api/internal/front_git.h"
-#include "api/internal/home_repository.h"
+#include "base/os/file_replace.h"
 #include "base/util/text_scan.h"
-#include "engine/privacy/file_names.h"
-#include "engine/privacy/file_verdict.h"
-#include "frontends/cli/common/git_call.h"
-#include "frontends/cli/common/user_file.h"
-
-bool commit_guard_is_on(const char *mark)
-{
-    return st_file_has_line(mark, "on");
-}
-
-bool commit_guard_is_due(struct cli *c, const char *mark, bool if_empty)
-{
-    if (st_exists(mark))
-        return commit_guard_is_on(mark);
-
-    char head[ST_OBJECT_ID_SIZE];
-    struct st_git *git = cli_git(c);
-    return st_git_resolve(git, "HEAD", head) ? st_history_is_of_share(git) : if_empty;
-}
-
-bool commit_guard_decide(const char *mark, bool is_on)
-{
-    return st_exists(mark) || user_file_replace(mark, is_on ? "on\n" : "off\n");
-}
-
-static void add_patterns(struct st_buf *out, const char *prefix, const char *patterns)
-{
-    for (struct st_str rest = st_str_of(patterns); rest.n > 0;) {
-        st_buf_add_text(out, prefix);
-        st_buf_add_line(out, st_take_until(&rest, ' '));
-    }
-}
-
-void commit_guard_ignore_credentials(struct cli *c)
-{
-    static const char heading[] = "# strata: credentials, because no hook can check the commits";
-    struct st_pathname exclude = st_git_common_file(c->s, "info/exclude");
-    if (st_file_has_line(exclude.text, heading))
-        return;
-
-    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
-    st_buf_printf(&lines, "\n%s\n", heading);
-    add_patterns(&lines, "", ST_CREDENTIAL_FILES " " ST_ENVIRONMENT_FILES);
-    add_patterns(&lines, "!", ST_TEMPLATE_FILES);
-    out_need_memory(!lines.failed);
-    (void)st_directory_make_above(exclude.text, 0777);
-    (void)st_file_write(exclude.text, ST_FILE_APPEND, st_buf_str(&lines));
-}
 
 /* The lines are "OLD NEW REF" for a commit, and "LOCAL-REF NEW REF OLD" for a push; see githooks(5). */
 static void read_revisions(bool is_push, struct st_buf *out)
@@ -84,18 +36,36 @@ static int refuse(struct cli *c, json_t *findings, bool is_push)
     json_object_foreach(findings, path, reason)
         cli_warn(c, "%s %s", path, json_string_value(reason));
 
-    const char *undo =
-        is_push ? "take them out of the unpushed commits, as with `git reset @{upstream}`"
-                : "take each out of Git with `git rm --cached FILE`";
-    return cli_error(
-        c, STRATA_DENIED,
-        cli_format(
-            c,
-            "remove any secret. For the other files, %s, and add them to .gitignore. "
-            "To allow a file or DIR/, an operator runs `git config --add " ST_GIT_ALLOWED_SETTING
-            " FILE`",
-            undo),
-        "the %s is refused, because that must stay on this machine", is_push ? "push" : "commit");
+    const char *remedy = is_push ? ST_GIT_PUSH_REMEDY : ST_GIT_COMMIT_REMEDY;
+    return cli_error(c, STRATA_DENIED, cli_format(c, ST_GIT_REMEDY_FORMAT, remedy),
+                     "the %s is refused, because that must stay on this machine",
+                     is_push ? "push" : "commit");
+}
+
+/* Nobody reads the output of a nightly backup, so a pending item shows the findings. */
+static void note_outcome(strata *s, json_t *findings, bool is_push)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new(), noted = st_buf_new();
+    const char *path;
+    const json_t *reason;
+    json_object_foreach(findings, path, reason)
+    {
+        st_buf_add_item(&text, st_str_of(path));
+        st_buf_add_item(&text, st_str_of(json_string_value(reason)));
+    }
+
+    struct st_pathname file =
+        st_git_common_file(s, is_push ? ST_GIT_REFUSED_PUSH : ST_GIT_REFUSED_COMMIT);
+    if (text.n == 0) {
+        (void)st_file_remove(file.text);
+        return;
+    }
+
+    /* The file's time dates the item, so the same refusal leaves it alone. */
+    struct st_fault ignored;
+    (void)st_file_get(file.text, ST_FILE_SIZE_MAX, &noted, NULL, &ignored);
+    if (!st_str_equal(st_buf_str(&noted), st_buf_str(&text)))
+        (void)st_file_put_shared(st_env_posix(), file.text, st_buf_str(&text), false, &ignored);
 }
 
 /* With c->s, the command would end with an update of the files. */
@@ -103,7 +73,7 @@ int commit_guard_run(struct cli *c, bool is_push)
 {
     ST_AUTO(st_buf_release) struct st_buf revisions = st_buf_new();
     read_revisions(is_push, &revisions);
-    if (revisions.n == 0)
+    if (revisions.n == 0 && !is_push)
         return 0;
 
     strata *s = NULL;
@@ -112,11 +82,12 @@ int commit_guard_run(struct cli *c, bool is_push)
         .size = sizeof options, .state_dir = c->state_dir, .program = "strata hook"};
     json_auto_t *findings = json_object();
     int code = strata_open(c->dir, &options, &s, &error);
-    if (code == STRATA_OK) {
-        bool only_exceptions = !commit_guard_is_on(st_git_common_file(s, COMMIT_GUARD_FILE).text);
-        code = st_unpublishable_each(s, revisions.p, only_exceptions, note_finding, findings);
+    if (code == STRATA_OK && revisions.n > 0) {
+        code = st_unpublishable_each(s, revisions.p, note_finding, findings);
         error = *strata_last_error(s);
     }
+    if (code == STRATA_OK)
+        note_outcome(s, findings, is_push);
     strata_close(s);
 
     if (code != STRATA_OK && code != STRATA_NO_WORKSPACE)

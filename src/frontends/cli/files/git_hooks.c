@@ -2,13 +2,11 @@
 #include "frontends/cli/files/git_hooks.h"
 
 #include "api/internal/front_git.h"
-#include "api/internal/front_sharing.h"
 #include "base/os/file_replace.h"
 #include "base/os/other_process.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/common/user_file.h"
-#include "frontends/cli/files/commit_guard.h"
 #include "frontends/cli/files/git_hook_scripts.h"
 
 #include <errno.h>
@@ -16,7 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PLACES_FILE  "strata-hooks"
+#define PLACES_FILE  ST_GIT_HOOK_PLACES
 #define PROGRAM_FILE "strata-hooks-program"
 #define SCRIPTS_FILE "strata-hooks-scripts"
 
@@ -28,6 +26,7 @@ static const char shell_line[] = "#!/bin/sh\n";
 struct hook_setup {
     struct cli *c;
     enum git_hooks_mode mode;
+    struct st_git *git;
     const char *dir;    /* where Git looks for hooks */
     bool is_own_dir;    /* any other one may be committed, or serve other repositories */
     const char *places; /* the lines of PLACES_FILE, without the stamp */
@@ -39,7 +38,7 @@ static bool setup_begin(struct hook_setup *setup)
 {
     struct cli *c = setup->c;
     ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
-    if (!st_git_read(cli_git(c), &paths, "rev-parse", "--path-format=absolute", "--git-common-dir",
+    if (!st_git_read(setup->git, &paths, "rev-parse", "--path-format=absolute", "--git-common-dir",
                      "--git-path", "hooks"))
         return false;
 
@@ -48,16 +47,6 @@ static bool setup_begin(struct hook_setup *setup)
     setup->dir = strsep(&rest, "\n");
     setup->is_own_dir = strcmp(setup->dir, own_dir) == 0 && !st_is_link(own_dir);
     return true;
-}
-
-static bool has_guard(struct cli *c)
-{
-    return commit_guard_is_on(st_git_common_file(c->s, COMMIT_GUARD_FILE).text);
-}
-
-static bool is_shared_folder(struct cli *c)
-{
-    return st_exists(st_path_in(strata_state_dir(c->s), ST_SHARE_FILE).text);
 }
 
 static const char *script_of(struct cli *c, const struct git_hook *hook)
@@ -71,7 +60,7 @@ static const char *script_of(struct cli *c, const struct git_hook *hook)
     if (strstr(script, "$strata_process") != NULL)
         script = cli_format(c, "%s\n%s", st_shell_naming_parent(), script);
 
-    bool guards = hook->guard != NULL && (has_guard(c) || is_shared_folder(c));
+    bool guards = hook->guard != NULL && st_git_needs_guard(c->s);
     return cli_format(c, "strata=%s\n%s%s", git_program(c), guards ? hook->guard : "", script);
 }
 
@@ -244,7 +233,7 @@ static bool git_has_config_hooks(struct hook_setup *setup)
 {
     if (!setup->knows_git)
         setup->has_config_hooks =
-            st_git_do(cli_git(setup->c), "-c", "hook.strata-probe.event=pre-push", "-c",
+            st_git_do(setup->git, "-c", "hook.strata-probe.event=pre-push", "-c",
                       "hook.strata-probe.command=:", "hook", "list", "pre-push");
     setup->knows_git = true;
     return setup->has_config_hooks;
@@ -346,16 +335,18 @@ static struct st_pathname stamp_line(struct cli *c)
     return line;
 }
 
-static struct st_pathname scripts_line(void)
+/* `track ./ --all` may come after the hooks, which then need their guards. */
+static struct st_pathname scripts_line(struct cli *c)
 {
     struct st_pathname line;
-    (void)snprintf(line.text, sizeof line.text, "%016" PRIx64, git_hooks_checksum());
+    (void)snprintf(line.text, sizeof line.text, "%016" PRIx64,
+                   git_hooks_checksum() + st_git_needs_guard(c->s));
     return line;
 }
 
 static bool has_current_scripts(struct cli *c)
 {
-    return st_file_has_line(st_git_common_file(c->s, SCRIPTS_FILE).text, scripts_line().text);
+    return st_file_has_line(st_git_common_file(c->s, SCRIPTS_FILE).text, scripts_line(c).text);
 }
 
 /* The file's time dates the pending item, so it is written only if it changes. Returns whether it does. */
@@ -409,22 +400,13 @@ static const char *install(struct hook_setup *setup, const struct git_hook *hook
     return NULL;
 }
 
-/* `share` decides before it shares a folder, but an earlier release has not. */
-static void decide_on_guard(struct cli *c)
-{
-    struct st_pathname mark = st_git_common_file(c->s, COMMIT_GUARD_FILE);
-    (void)commit_guard_decide(mark.text, commit_guard_is_due(c, mark.text, is_shared_folder(c)));
-}
-
 void git_hooks_install(struct cli *c, enum git_hooks_mode mode)
 {
-    struct hook_setup setup = {c, mode, .places = ""};
+    struct hook_setup setup = {c, mode, cli_git(c), .places = ""};
     if (git_program(c) == NULL || !setup_begin(&setup))
         return;
     if (mode != GIT_HOOKS_RESTORE)
         read_places(&setup);
-    if (mode != GIT_HOOKS_FOLLOW)
-        decide_on_guard(c);
 
     const char *missing = "";
     bool lacks_guard = false;
@@ -433,7 +415,7 @@ void git_hooks_install(struct cli *c, enum git_hooks_mode mode)
         if (why != NULL)
             missing = cli_format(c, "%s%s: %s\n", missing, git_hooks[id].name, why);
         if (why != NULL && id == GIT_REFERENCE_TRANSACTION)
-            lacks_guard = has_guard(c);
+            lacks_guard = st_git_needs_guard(c->s);
         if (why != NULL && id == GIT_PRE_PUSH && mode == GIT_HOOKS_RESTORE)
             cli_warn(c,
                      "%s was not changed: %s. To send records before commits, add to that hook: %s "
@@ -445,18 +427,26 @@ void git_hooks_install(struct cli *c, enum git_hooks_mode mode)
     if (mode != GIT_HOOKS_FOLLOW && st_program_lasting_path(program))
         (void)store(c, PROGRAM_FILE, program);
     if (mode != GIT_HOOKS_FOLLOW)
-        (void)store(c, SCRIPTS_FILE, cli_format(c, "%s\n", scripts_line().text));
-
-    if (lacks_guard)
-        commit_guard_ignore_credentials(c);
+        (void)store(c, SCRIPTS_FILE, cli_format(c, "%s\n", scripts_line(c).text));
 
     bool is_news = store(c, ST_GIT_MISSING_HOOKS, missing);
     if (is_news && missing[0] != '\0' && st_git_carries_shared_files(c->s))
         cli_warn(c,
                  "Git does not run all of Strata's hooks here, so a pull can undo an edit%s; see: "
                  "strata pending",
-                 lacks_guard ? ", and a commit can publish exceptions and secrets" : "");
+                 lacks_guard ? ", and a commit can publish secrets" : "");
     (void)store(c, PLACES_FILE, cli_format(c, "%s\n%s", stamp_line(c).text, setup.places));
+}
+
+bool git_hooks_can_guard(struct cli *c, struct st_git *git)
+{
+    const struct git_hook *hook = &git_hooks[GIT_REFERENCE_TRANSACTION];
+    struct hook_setup setup = {c, .git = git};
+    if (!setup_begin(&setup) || is_in_file(&setup, hook))
+        return true;
+
+    bool has_free_place = setup.is_own_dir && !st_exists(path_of(&setup, hook));
+    return has_free_place || git_has_config_hooks(&setup);
 }
 
 void git_hooks_upgrade(struct cli *c)
@@ -482,10 +472,11 @@ void git_hooks_follow(struct cli *c)
 
 bool git_hooks_remove(struct cli *c, bool *removed)
 {
-    const char *const notes[] = {PLACES_FILE,          PROGRAM_FILE,      ST_GIT_FIRST_WRITE_MARK,
-                                 ST_GIT_MISSING_HOOKS, ST_GIT_INDEX_MARK, ST_GIT_WRITE_MARK,
-                                 ST_GIT_RESTORE_MARK,  ST_GIT_RESET_MARK, ST_GIT_WRITTEN_INDEX,
-                                 COMMIT_GUARD_FILE,    SCRIPTS_FILE,      GIT_HOOKS_SERVED_FILE};
+    const char *const notes[] = {PLACES_FILE,           PROGRAM_FILE,       ST_GIT_FIRST_WRITE_MARK,
+                                 ST_GIT_MISSING_HOOKS,  ST_GIT_INDEX_MARK,  ST_GIT_WRITE_MARK,
+                                 ST_GIT_RESTORE_MARK,   ST_GIT_RESET_MARK,  ST_GIT_WRITTEN_INDEX,
+                                 "strata-guard",        SCRIPTS_FILE,       GIT_HOOKS_SERVED_FILE,
+                                 ST_GIT_REFUSED_COMMIT, ST_GIT_REFUSED_PUSH};
     for (size_t i = 0; i < sizeof notes / sizeof *notes; i++)
         (void)st_file_remove(st_git_common_file(c->s, notes[i]).text);
 
@@ -499,7 +490,7 @@ bool git_hooks_remove(struct cli *c, bool *removed)
 
 void git_hooks_check(struct cli *c, void (*tell)(void *arg, const char *what), void *arg)
 {
-    struct hook_setup setup = {.c = c};
+    struct hook_setup setup = {c, .git = cli_git(c)};
     if (!setup_begin(&setup))
         return;
 

@@ -12,6 +12,7 @@
 #ifndef ST_GIT_HOOKS_H
 #define ST_GIT_HOOKS_H
 
+#include "base/git/git.h"
 #include "frontends/cli/common/cli.h"
 
 enum git_hooks_mode {
@@ -26,6 +27,8 @@ void git_hooks_upgrade(struct cli *c);
 /* After an installation, notices a later change, such as a new core.hooksPath or a moved program.
  * Without one, it starts at most one process in a minute. */
 void git_hooks_follow(struct cli *c);
+/* Whether the repository of `git` has the hook that checks commits, or can get it. Needs no workspace. */
+bool git_hooks_can_guard(struct cli *c, struct st_git *git);
 /* False with errno. Sets *removed only to true. */
 [[nodiscard]] bool git_hooks_remove(struct cli *c, bool *removed);
 /* Reports the missing hooks, and changes nothing. */

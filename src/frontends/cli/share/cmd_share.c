@@ -252,6 +252,9 @@ static void put_plan(struct share *sh, const json_t *steps, const bool has_topic
              "history.");
     cli_line("  Whoever can push there can change the scripts and instructions that agents use "
              "here.");
+    if (sh->remote.is_unchecked)
+        cli_line("  Strata could not check that this repository is private, so make sure that it "
+                 "is not public.");
 }
 
 static void warn_if_public(struct share *sh)
@@ -672,7 +675,7 @@ const struct cli_command cli_share_commands[] = {
      "If a file differs there, it gets the shared text, and `strata pending` offers the local one.\n\n"
      "With --clients, run it in any directory. It shares Claude Code's home (~/.claude), Codex's "
      "AGENTS.md and skills, and the skills in ~/.agents. A project's memory is matched by its Git "
-     "remote, and combined if both machines have some. A hook in settings.json finds later projects. "
+     "remote, and combined if both machines have some. A hook in settings.json finds later projects, and `strata pending` asks once for each new owner. "
      "--except also takes a folder of projects, HOST or HOST/OWNER. With --only, no other project's "
      "memory leaves or arrives. Both cover later projects, and add to the rules of earlier runs. "
      "Run other commands as `strata -C ~/.claude COMMAND`.",

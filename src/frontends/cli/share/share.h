@@ -21,6 +21,7 @@ struct share_remote {
     const char *branch;  /* the one to follow; NULL: it has none */
     bool is_added;
     const char *public_address; /* at which it can be read without a login; NULL: none */
+    bool is_unchecked;          /* Strata cannot tell whether there is such an address */
     bool has_public_answer;     /* its records say that an operator has allowed that */
     bool has_workspace, has_ledger;
     bool has_other_workspace; /* than this replica, which is empty and will take that one */
@@ -159,7 +160,7 @@ void share_remote_copy_login(struct share *sh, struct st_git *temp);
 /* Finds out what the remote has, and fails unless it takes pushes. Needs `temp`.
  * If the folder has no repository yet, `temp` and `hash` follow the remote's hash. */
 int share_remote_look(struct share *sh);
-/* Sets `public_address`. Needs `temp`. */
+/* Sets `public_address` and `is_unchecked`. Needs `temp`. */
 void share_remote_probe(struct share *sh);
 
 /* --- share_branch.c --------------------------------------------------------------------------- */
@@ -170,7 +171,7 @@ const char *share_local_branch(struct share *sh);
 void share_branch_look(struct share *sh);
 /* Gives an unborn branch its first commit and its upstream, or warns why not. Changes no file of the folder. */
 int share_branch_begin(struct share *sh);
-/* Says what to run, if `git pull` would fail here or on further machines, or if commits are not guarded. */
+/* Says what to run, if `git pull` would fail here or on further machines. */
 void share_branch_warn(struct share *sh);
 /* Prints how to commit ST_LEDGER_FILE. If two machines did that, their branches would diverge. */
 void share_branch_advise(struct share *sh);
@@ -222,8 +223,6 @@ extern const struct share_step share_steps[];
 const char *share_file(struct cli *c);
 /* Whether the ledger would go to the remote by this run. That needs an operator. */
 bool share_creates_ledger(struct share *sh);
-/* Whether the folder's repository has the guard of commit_guard.h, or will get it. */
-bool share_guards_commits(struct share *sh);
 /* Whether the remote is public, and no operator has allowed that yet. */
 bool share_lacks_public_answer(struct share *sh);
 /* Whether the folder is tracked, and its records may go to the remote. */

@@ -170,11 +170,6 @@ void share_branch_warn(struct share *sh)
                  "your commits are not on %s, and sharing does not need them there; they may have "
                  "secrets, or files that stay on this machine",
                  remote);
-
-    if (sh->files != NULL && !share_guards_commits(sh))
-        cli_note(sh->c, "this repository is your own, so Git's commits can still publish "
-                        "credentials and secrets; "
-                        "have Git ignore such files on each machine");
 }
 
 void share_branch_advise(struct share *sh)

@@ -6,6 +6,7 @@
  */
 #include "frontends/cli/share/share.h"
 
+#include "api/commits/git_tips.h"
 #include "api/internal/front_agents.h"
 #include "api/internal/front_files.h"
 #include "api/internal/front_links.h"
@@ -17,7 +18,9 @@
 #include "base/util/text_scan.h"
 #include "engine/markdown/queue_file.h"
 #include "engine/privacy/client_homes.h"
+#include "engine/privacy/file_verdict.h"
 #include "frontends/cli/common/git_call.h"
+#include "frontends/cli/files/git_hooks.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -656,14 +659,13 @@ static void put_list(const struct share *sh, const char *list, const char *title
         put_entries(sh, files, !is_short && !cli_given(sh->c, &opt_dry_run));
 }
 
-static void put_rules(const struct share *sh, const char *list, const char *title)
+static void put_names(const struct share *sh, const json_t *files, const char *title)
 {
-    const json_t *rules = json_object_get(sh->files, list);
-    if (rules == NULL)
+    if (json_array_size(files) == 0)
         return;
 
     cli_line("%s:", title);
-    cli_line("  %s", share_names_of(sh->c, rules));
+    cli_line("  %s", share_names_of(sh->c, files));
 }
 
 static void put_by_reason(const struct share *sh, const char *list, const char *title)
@@ -701,6 +703,36 @@ static void put_import_warning(struct share *sh)
     cli_line("  and no machine has pulled it yet, all machines may get that change instead.");
 }
 
+/* Before the folder has a repository, the temporary one has the same settings. */
+static void put_backups(struct share *sh)
+{
+    struct st_git git;
+    struct st_fault ignored;
+    st_git_init_at(&git, ST_GIT_AS_PERSON, share_has_repository(sh) ? sh->root : sh->temp.text,
+                   &ignored);
+    ST_AUTO(st_git_tips_release)
+    struct st_git_tips tips = {&git, .revisions = {"HEAD", "--remotes"}};
+    json_auto_t *lacking = json_array(), *committed = json_array();
+    const json_t *stays = json_object_get(sh->files, "stays");
+    for (size_t i = 0; i < json_array_size(stays); i++) {
+        json_t *file = json_array_get(stays, i);
+        const char *path = out_json_get(file, "file");
+        if (st_path_is_kept_from_git(path, out_json_get(file, "reason")))
+            (void)json_array_append(st_git_tips_have_path(&tips, path) ? committed : lacking, file);
+    }
+
+    if (!sh->has_clients)
+        put_names(sh, lacking, "Git will ignore these, so backups with Git will lack them");
+    put_names(
+        sh, committed,
+        "Git has committed these; if a remote branch has them, commits publish their changes");
+    if (!git_hooks_can_guard(sh->c, &git)) {
+        cli_line("Git cannot run Strata's hooks here, so only the files that it ignores stay out "
+                 "of commits.");
+        cli_line("  A commit can publish a secret in any other file.");
+    }
+}
+
 void share_preview_put(struct share *sh)
 {
     if (sh->has_clients)
@@ -714,7 +746,10 @@ void share_preview_put(struct share *sh)
     put_import_warning(sh);
     put_list(sh, "held", "Is on hold for a secret, as a copy of a private file, or as an archive");
     put_by_reason(sh, "stays", "Stays on this machine");
+    put_backups(sh);
     put_by_reason(sh, "elsewhere", "Stays on another machine, and does not arrive");
-    put_rules(sh, "ignores", "Rules of .gitignore, which the other machines get and adopt");
-    put_rules(sh, "adopted_ignores", "Rules of .gitignore on other machines, which count here too");
+    put_names(sh, json_object_get(sh->files, "ignores"),
+              "Rules of .gitignore, which the other machines get and adopt");
+    put_names(sh, json_object_get(sh->files, "adopted_ignores"),
+              "Rules of .gitignore on other machines, which count here too");
 }

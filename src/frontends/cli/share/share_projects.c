@@ -4,6 +4,7 @@
 #include "api/internal/front_links.h"
 #include "api/internal/front_sharing.h"
 #include "api/internal/project_memory.h"
+#include "base/git/git_layout.h"
 #include "frontends/cli/agents/projects.h"
 #include "frontends/cli/common/client_paths.h"
 
@@ -258,6 +259,22 @@ static void put_projects_of(const struct share *sh, const char *owner, const cha
     }
 }
 
+static void put_later_projects(const struct share *sh)
+{
+    if (share_exceptions_cover(sh, ST_LINKED_MEMORY)) {
+        cli_line("  Later projects stay on this machine too.");
+        return;
+    }
+
+    bool asks = !st_project_rules_choose(st_buf_str(&sh->rules)) &&
+                !st_file_has_line(st_git_own_file(sh->root, ST_PROJECT_OWNERS).text, ST_ALL_OWNERS);
+    const char *later = asks ? "of these owners are shared too, and each new owner is a question"
+                             : "are shared without a question";
+    const char *rules = share_rules_shown(sh);
+    cli_line("  Later projects %s%s%s", later, rules[0] != '\0' ? ", under these rules:" : ".",
+             rules);
+}
+
 void share_projects_put(const struct share *sh)
 {
     json_auto_t *owners = json_object();
@@ -283,13 +300,7 @@ void share_projects_put(const struct share *sh)
     }
     put_projects_of(sh, "", "  ");
 
-    if (share_exceptions_cover(sh, ST_LINKED_MEMORY))
-        cli_line("  Later projects stay on this machine too.");
-    else if (share_rules_shown(sh)[0] != '\0')
-        cli_line("  Later projects are shared without a question, under these rules:%s",
-                 share_rules_shown(sh));
-    else
-        cli_line("  Later projects with a Git remote will be shared too, without a question.");
+    put_later_projects(sh);
     if (has_groups && sh->rules.n == 0)
         cli_line("  To share only some, now and later, add --only HOST/OWNER.");
 }
@@ -309,8 +320,16 @@ const char *share_describe_projects(struct share *sh)
                       say_count(sh->projects_to_link, "project", "projects").text);
 }
 
+/* The user has agreed to the preview, and so to the owners that it shows. */
 int share_add_projects(struct share *sh)
 {
+    for (size_t i = 0; i < json_array_size(sh->projects); i++) {
+        const json_t *project = json_array_get(sh->projects, i);
+        struct st_str owner = st_project_owner(st_str_of(out_json_get(project, "name")));
+        if (json_object_get(project, "reason") == NULL && !st_project_owner_agree(sh->root, owner))
+            return cli_cannot_write(sh->c, st_git_own_file(sh->root, ST_PROJECT_OWNERS).text);
+    }
+
     int status = projects_link_all(sh->c, sh->root);
     return status == 0 ? share_sync(sh) : status;
 }

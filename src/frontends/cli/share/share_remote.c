@@ -311,6 +311,7 @@ void share_remote_probe(struct share *sh)
 
     char address[ST_PATH_SIZE];
     const char *name = remote->is_added ? remote->name : remote->url;
-    bool is_public = st_git_remote_readers(&git, name, sh->temp.text, address) == ST_GIT_PUBLIC;
-    remote->public_address = is_public ? cli_format(sh->c, "%s", address) : NULL;
+    enum st_git_readers readers = st_git_remote_readers(&git, name, sh->temp.text, address);
+    remote->public_address = readers == ST_GIT_PUBLIC ? cli_format(sh->c, "%s", address) : NULL;
+    remote->is_unchecked = readers != ST_GIT_PUBLIC && readers != ST_GIT_NOT_PUBLIC;
 }

@@ -27,7 +27,6 @@
 #include "frontends/cli/common/running_service.h"
 #include "frontends/cli/common/sync_unit.h"
 #include "frontends/cli/common/user_file.h"
-#include "frontends/cli/files/commit_guard.h"
 #include "frontends/cli/files/git_records_setup.h"
 
 static int outcome(struct share *sh, int code)
@@ -91,24 +90,6 @@ static const char *describe_repository(struct share *sh)
     return cli_format(sh->c, "make %s a Git repository", sh->root);
 }
 
-static struct st_pathname guard_mark(const struct share *sh)
-{
-    return st_git_own_file(sh->root, COMMIT_GUARD_FILE);
-}
-
-/* A clone has no commits as long as the first machine has pushed none. */
-bool share_guards_commits(struct share *sh)
-{
-    return !share_has_repository(sh) ||
-           commit_guard_is_due(sh->c, guard_mark(sh).text, sh->remote.has_workspace);
-}
-
-static int decide_on_guard(struct share *sh, bool is_on)
-{
-    struct st_pathname mark = guard_mark(sh);
-    return commit_guard_decide(mark.text, is_on) ? 0 : cli_cannot_write(sh->c, mark.text);
-}
-
 static int make_repository(struct share *sh)
 {
     struct st_pathname git_dir = st_path_in(sh->root, ".git");
@@ -125,8 +106,6 @@ static int make_repository(struct share *sh)
     struct st_fault fault;
     if (status == 0 && sh->has_clients && st_home_repository_guard(sh->root, &fault) != ST_OK)
         status = cli_error(sh->c, fault.code, fault.hint, "%s", fault.message);
-    if (status == 0)
-        status = decide_on_guard(sh, true);
     if (status != 0 && is_new)
         st_tree_remove(git_dir.text);
     return status == 0 ? share_exceptions_store(sh) : status;
@@ -247,10 +226,7 @@ int share_begin(struct share *sh)
         return status;
 
     note_own_repository(sh);
-    if (share_has_repository(sh))
-        status = decide_on_guard(sh, share_guards_commits(sh));
-    if (status == 0)
-        status = share_exceptions_store(sh);
+    status = share_exceptions_store(sh);
 
     bool may_be_behind = status == 0 && sh->files != NULL && sh->remote.has_workspace;
     return may_be_behind && has_workspace(sh) ? receive(sh) : status;

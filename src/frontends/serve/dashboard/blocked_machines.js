@@ -7,7 +7,7 @@ import { sentence, text } from './parts.js';
 import { cases, status } from './workspace.js';
 
 /** With these problems a replica holds a file back, so "Machines" calls it blocked. See st_entry_why_held_back(). */
-const HOLDS_FILE_BACK = 'unshared secret markers vanished missing held old rewritten unreceived'.split(' ');
+const HOLDS_FILE_BACK = 'unshared secret markers vanished missing held old rewritten unreceived ignored'.split(' ');
 
 /** @param {Case} one */
 const holdsFileBack = one => HOLDS_FILE_BACK.includes(one.evidence.problem ?? '');

@@ -42,7 +42,7 @@ clone_skill() {
 }
 
 @test "a file that is tracked by name arrives, and stays local again after untrack" {
-    local names=(design-tokens.json memory/vendor/acme.md secrets/plan.md draft.tmp)
+    local names=(token-usage.json memory/vendor/acme.md secrets/plan.md draft.tmp)
     for name in "${names[@]}"; do put "a/$name" one; done
     printf 'scan\0' >a/keys.pdf
     on a track "${names[@]}" keys.pdf
@@ -51,12 +51,12 @@ clone_skill() {
     b_has_all
     hasnt "$(on b status)" "stays on this machine"
 
-    on a untrack design-tokens.json
-    rm a/design-tokens.json a/draft.tmp
-    echo two | tee -a b/design-tokens.json >>b/memory/vendor/acme.md
+    on a untrack token-usage.json
+    rm a/token-usage.json a/draft.tmp
+    echo two | tee -a b/token-usage.json >>b/memory/vendor/acme.md
     syncs b a b
     text_is a/memory/vendor/acme.md 'one|two'
-    [ ! -e a/design-tokens.json ]
+    [ ! -e a/token-usage.json ]
     [ -e b/draft.tmp ]
     same "$(problems a)" "vanished draft.tmp"
 }

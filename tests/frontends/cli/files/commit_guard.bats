@@ -14,15 +14,19 @@ is_refused() { # is_refused WORDS GIT-ARGUMENT...
 
 refuses_env() { # refuses_env FOLDER
     put "$1/.env" LOGIN=plain-login
-    git -C "$1" add -A
+    git -C "$1" add -A --force
     is_refused ".env is named like credentials" -C "$1" commit -m Backup
+}
+
+refusals() { # refusals FOLDER: what its pending items say was refused
+    strata -C "$1" pending --json | jq -r '.data.cases[] | select(.subject == "git-refused").evidence.refused'
 }
 
 staged() {
     git -C "$1" diff --cached --name-only -- . ':!.strata-ledger' | xargs
 }
 
-@test "the usual backup is refused with each file's name, and works once Git ignores them" {
+@test "a forced backup is refused with each file's name, and one pending item lasts until a commit passes" {
     put a/MEMORY.md '- A note.'
     put a/.env LOGIN=plain-login
     put a/credentials.json '{"login": "plain-login"}'
@@ -32,20 +36,24 @@ staged() {
     put a/.editorconfig 'root = true'
     put a/.env.example LOGIN=
     create --except private
-    hasnt "$output" "can still publish"
     echo "- The token is $TOKEN" >>a/MEMORY.md
 
-    git -C a add -A
+    git -C a add -A --force
     is_refused "private/diary.md is excepted" -C a commit --no-verify -m Backup
     for file in .env credentials.json .aws/credentials; do has "$output" " $file is named like credentials"; done
     for file in MEMORY.md .mcp.json; do has "$output" " $file has what looks like"; done
     hasnt "$output" "$TOKEN"
     git -C a push -q
+    same "$(refusals a)" commit
+    try 0 -C a pending
+    has "$output" "private/diary.md is excepted"
+    has "$output" "git rm --cached"
 
     put a/MEMORY.md '- A note.'
-    put a/.gitignore .env credentials.json .aws private .mcp.json
+    put a/.gitignore .mcp.json
     git -C a reset -q
     backup a
+    same "$(refusals a)" ""
     same "$(git -C a ls-tree -r --name-only '@{upstream}' | xargs)" ".editorconfig .env.example .gitignore .strata-ledger MEMORY.md"
     for text in plain-login plain-diary "$TOKEN"; do is_not_on_hub "$text"; done
 }
@@ -75,7 +83,7 @@ staged() {
     put a/.openclaw/agents/main/sessions/one.jsonl '{"text": "a private chat"}'
     person 0 -C a/.openclaw share "$HUB" --yes
 
-    git -C a/.openclaw add -A
+    git -C a/.openclaw add -A --force
     is_refused "agents/main/sessions/one.jsonl is among a client's sessions" -C a/.openclaw commit -m Backup
     has "$output" "openclaw.json is a client's configuration"
     git -C a/.openclaw rm -rq --cached agents openclaw.json
@@ -101,18 +109,6 @@ staged() {
     git -C a commit -qm Backup
 }
 
-@test "where no hook can run, Git ignores the plainest credentials" {
-    put a/.env LOGIN=plain-login
-    put a/.env.example LOGIN=
-    create
-    git -C a config core.hooksPath "$TOP/hooks"
-    git -c hook.a.event=pre-push -c hook.a.command=: hook list pre-push >/dev/null 2>&1 && skip "this Git has other hooks"
-    try 0 -C a sync
-    has "$stderr" "a commit can publish"
-    git -C a add -A
-    same "$(staged a)" .env.example
-}
-
 @test "an operator can allow a file or a secret, and a message is screened too" {
     put a/MEMORY.md '- A note.'
     create
@@ -130,20 +126,26 @@ staged() {
 
 @test "a push is refused for an earlier commit or a stash, and the user's hook keeps its input" {
     put a/MEMORY.md '- A note.'
-    put a/diary.md plain-diary
     create
     echo "cat >'$TOP/pushed'" >>a/.git/hooks/pre-push
     git -C a push -q
     has "$(cat pushed)" refs/heads/
 
-    git -C a commit -qm One
-    strata -C a track --except diary.md
-    git -C a rm -q diary.md
+    strata -C a track --except late.md
+    put a/late.md plain-diary
+    git -C a add --force late.md
+    git -C a -c core.hooksPath=/dev/null commit -qm One
+    git -C a rm -q late.md
     git -C a commit -qm Two
-    is_refused "diary.md is excepted" -C a push
+    is_refused "late.md is excepted" -C a push
+    git -C a commit -q --allow-empty -m Three
+    same "$(refusals a)" push
+    git -C a reset -q '@{upstream}'
+    git -C a push -q
+    same "$(refusals a)" ""
 
     put a/.env LOGIN=plain-login
-    git -C a stash -qu
+    git -C a stash -q --all
     is_refused ".env is named like credentials" -C a push origin stash:refs/heads/saved
     is_not_on_hub plain-login
 }
@@ -175,23 +177,35 @@ staged() {
     syncs a
     git -C a commit -qm One
     refuses_env a
-    strata -C a track --except diary.md
-    is_refused "diary.md is excepted" -C a push
+    git -C a -c hook.reference-transaction.enabled=false commit -qm Two
+    is_refused ".env is named like credentials" -C a push
 }
 
-@test "in the user's own repository, the preview says that commits can publish credentials" {
+@test "a repository of the user's that the last release has shared gets the guard with the first command" {
+    find_old
     git init -q a
-    git -C a commit -q --allow-empty -m Begin
-    put a/.env LOGIN=plain-login
-    create
-    has "$output" "commits can still publish credentials and secrets"
-    git -C a add -A
-    git -C a commit -qm Backup
+    put a/token.json '{}'
+    STRATA=$old create
+    strata -C a status >/dev/null
+    git -C a check-ignore -q token.json
+    refuses_env a
 }
 
-@test "in the user's own repository, Git refuses exceptions, unless the remote has that path" {
+@test "a folder that is tracked with --all after its hooks gets the guard" {
     git init -q a
-    put a/src/old.sh old
+    git -C a remote add origin "$HUB"
+    strata -C a init --name a >/dev/null
+    try 0 -C a sync origin --yes --git-records
+    try 0 -C a track ./ --all
+    refuses_env a
+}
+
+@test "the user's own paths on a remote branch pass, but no new secret does" {
+    git init -q a
+    put a/src/old.sh old "TOKEN=$TOKEN"
+    put a/config/secrets.yaml 'level: 1'
+    put a/notes/plan.md '- A plan.'
+    put a/.env.example LOGIN=
     git -C a add -A
     git -C a commit -qm Begin
     git -C a remote add origin "$HUB"
@@ -199,23 +213,43 @@ staged() {
     put a/early.md plain-diary
     git -C a add -A
     git -C a commit -qm Early
-    put a/diary.md plain-diary
     put a/lib/new.sh new
-    put a/src/new.sh new
-    create --except diary.md --except early.md --except src --except lib
-
+    create --except early.md --except src --except lib
+    has "$output" "commits publish their changes"
     is_refused "early.md is excepted" -C a push
-    git -C a add -A
-    is_refused "diary.md is excepted" -C a commit -m Backup
-    has "$output" "lib/new.sh is excepted"
-    hasnt "$output" src/
 
-    put a/.gitignore diary.md early.md
     git -C a reset -q '@{upstream}'
     git -C a config strata.allowCommit lib/
+    strata -C a track --except notes/
+    echo '- Another.' >>a/notes/plan.md
+    put a/config/secrets.yaml 'level: 2'
+    put a/src/new.sh "TOKEN=$TOKEN"
     backup a
-    same "$(git -C a ls-tree -r --name-only '@{upstream}' lib src | xargs)" "lib/new.sh src/new.sh src/old.sh"
+    git -C a mv config settings
+    backup a
+    same "$(git -C a ls-tree -r --name-only '@{upstream}' lib settings src | xargs)" "lib/new.sh settings/secrets.yaml src/new.sh src/old.sh"
     is_not_on_hub plain-diary
+
+    echo "OTHER=${TOKEN/A1/Z9}" >>a/src/old.sh
+    is_refused "src/old.sh has what looks like" -C a commit -am Token
+    git -C a checkout -q src
+    cp a/.env.example a/.env
+    git -C a add --force .env
+    is_refused ".env is named like credentials" -C a commit -m Template
+}
+
+@test "an exception also stops the edits of a file that earlier backups have" {
+    put a/diary/monday.md '- Fine.'
+    create
+    git -C a commit -qm One
+    git -C a push -q
+    try 0 -C a track --except diary
+    has "$stderr" "git rm -r --cached diary"
+    echo plain-diary >>a/diary/monday.md
+    put a/diary/tuesday.md plain-diary
+    git -C a add -A
+    is_refused "diary/monday.md is excepted" -C a commit -m Backup
+    has "$output" "diary/tuesday.md is excepted"
 }
 
 @test "Strata unstages its own files for an exception or a hold, and stages them again after the hold" {

@@ -58,6 +58,6 @@ load ../../../support/client_homes
         at $machine person 0 -C $machine/.claude share "$HUB" --yes --name $machine
         share_clients $machine
     done
-    run ! git -C a/.claude add -A
+    run ! git -C a/.claude add --force .credentials.json
     git -C b/.claude add -A
 }

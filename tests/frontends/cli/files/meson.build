@@ -83,6 +83,8 @@ test('project-memory-kills-search', search,
 command_tests += {'claude-imports': files('claude_imports.bats')}
 command_tests += {'skill-links': files('skill_links.bats')}
 command_tests += {'commit-guard': files('commit_guard.bats')}
+command_tests += {'git-backups-leave-out': files('kept_from_git.bats')}
+command_tests += {'ignored-shared': files('ignored_shared.bats')}
 command_tests += {'share-public': files('share_public.bats')}
 command_tests += {'home-repository': files('home_repository.bats')}
 command_tests += {'switch-to-clients': files('switch_to_clients.bats')}

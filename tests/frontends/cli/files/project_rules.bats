@@ -239,6 +239,7 @@ is_quiet() { # is_quiet MACHINE
 }
 
 @test "a later rule warns of recorded memory, and its command erases that before it is sent" {
+    known_project a work/pay "$CORP/pay"
     share_clients a
 
     # A background process would send the record as soon as the remote is back.
@@ -392,4 +393,47 @@ is_quiet() { # is_quiet MACHINE
     sync_homes a
     run ! hub_has okapi
     has "$(items_of a)" 'a-web/memory/: may have the memory of another project'
+}
+
+answer_owner() { # answer_owner MACHINE OWNER ANSWER
+    local words
+    mapfile -t words < <(in_claude "$1" pending --json |
+        jq -r --arg owner "$2" --arg name "$3" '.data.cases[] | select(.subject == $owner).answers[] | select(.name == $name).argv[]')
+    at "$1" try 0 "${words[@]}"
+}
+
+owners_asked() { # owners_asked MACHINE
+    in_claude "$1" pending --json | jq -r '[.data.cases[].subject] | sort | join(" ")'
+}
+
+@test "each new owner is one question, and its memory stays until the answer" {
+    present a shop "$OWN/shop" note
+    share_clients a
+    rm a/.claude/.git/info/strata-project-owners # as in a setup of an earlier release
+    later a blog "$OWN/blog" zebra
+    later a pay git@firm.invalid:staff/pay okapi
+    later a hr https://firm.invalid/staff/hr okapi
+    later a club https://example.invalid/club/site lemur
+    later a fork https://example.invalid/friend/tool tapir
+    clone_project a unused https://example.invalid/other/unused
+    start_session a unused
+    sync_homes a
+    hub_has zebra
+    for word in okapi lemur tapir; do run ! hub_has $word; done
+    same "$(owners_asked a)" "example.invalid/club example.invalid/friend firm.invalid/staff"
+
+    answer_owner a firm.invalid/staff untrack
+    answer_owner a example.invalid/club share
+    sync_homes a
+    hub_has lemur
+    run ! hub_has tapir
+
+    answer_owner a example.invalid/friend share-all
+    later a third https://third.invalid/someone/tool bison
+    start_session a pay
+    sync_homes a
+    hub_has tapir
+    hub_has bison
+    run ! hub_has okapi
+    is_quiet a
 }

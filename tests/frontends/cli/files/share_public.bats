@@ -264,3 +264,18 @@ has_item() { # has_item FOLDER true|false
     try 0 -C a lock deploy -- sh -c "echo 1 >'$TOP/a/local-name.md'"
     is_not_on_hub local-name
 }
+
+@test "an alias of SSH is resolved, and the preview says if a host cannot be checked" {
+    start_host
+    sed -i '2i case "$*" in -G*notes-alias) echo hostname github.com ;; esac' fakes/ssh
+    git config --global "url.http://$PLACE/.insteadOf" https://github.com/
+    is_public git@notes-alias:hub.git true
+
+    try 0 -C a share git@other.invalid:hub.git --dry-run
+    has "$output" "could not check"
+    touch private
+    for url in git@notes-alias:hub.git "$HUB"; do
+        try 0 -C a share "$url" --dry-run
+        hasnt "$output$stderr" public
+    done
+}

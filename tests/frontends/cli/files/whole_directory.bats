@@ -261,6 +261,7 @@ is_in_no_record() {
     share ./ --all
     put a/.gitignore state.json logs/
     put b/state.json 2
+    on a track '!logs/'
     on b track state.json
     syncs b a
     try 0 -C a track --json
