@@ -1,11 +1,9 @@
 /* left_to_git.c - see left_to_git.h. */
 #include "api/files/update/left_to_git.h"
 
-#include "api/files/disk/replacing.h"
 #include "api/files/git/texts.h"
 #include "api/files/git/unfinished_pull.h"
 #include "api/files/git/users_git.h"
-#include "api/files/list/followed_links.h"
 #include "api/files/saves/file_update.h"
 #include "api/files/views/views.h"
 
@@ -16,19 +14,9 @@ static bool is_lost_in_stash(struct st_git_activity *a, const struct st_file_ent
            st_git_staged(a, e->path).blob.n > 0 && !st_git_commit_has(a, "HEAD", e->path);
 }
 
-/* After a pop, such a save would look like a text that Git has restored. */
-static bool has_committed_text(struct st_git_activity *a, struct st_tracked *t)
-{
-    ST_AUTO(st_git_texts_release) struct st_git_texts texts = {a, .t = t};
-    ST_AUTO(st_buf_release) struct st_buf file = st_buf_new();
-    if (st_files_read(t->s, st_place_of(t->s, t->e->path).text, &file, NULL) != STRATA_OK)
-        return false;
-    return st_git_text_is_in_history(&texts, st_git_text_of_bytes(&texts, st_buf_str(&file)),
-                                     ST_STR(""));
-}
-
 /* A rebase stops if a file or the index changes, and a stash is about to reset the files. So their hooks take only the
- * saves that no commit shows, and that need no merge. */
+ * saves that no commit shows, and that need no merge. If a counter is committed as 0, shared as 2 and saved as 3, this
+ * records the 3. Otherwise the popped 3 would look like a second edit of the 0, and conflict with the 2. */
 static bool is_left_by_hook(strata *s, struct st_git_activity *a, struct st_file_entry *e)
 {
     bool is_before_stash = s->files->caller == ST_CALLED_BEFORE_STASH;
@@ -44,9 +32,7 @@ static bool is_left_by_hook(strata *s, struct st_git_activity *a, struct st_file
         return true;
 
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
-    if (st_tracked_look(&t) != STRATA_OK || !st_tracked_is_current(&t))
-        return true;
-    return is_before_stash && !has_committed_text(a, &t);
+    return st_tracked_look(&t) != STRATA_OK || !st_tracked_is_current(&t);
 }
 
 /* A save of a file that has news would have to be written back. So even that is not read. */

@@ -101,6 +101,7 @@ b_has_no_errand() {
     share_notes
     echo '- idea' >>b/notes.md
     git -C b stash -q
+    strata -C b track --take notes.md
     git -C b commit -q --allow-empty -m later
     make_commit_lag
     pull b

@@ -219,6 +219,24 @@ stop_in_rebase() {
     nobody_asks
 }
 
+@test "an edit that is stashed before Strata looks, and popped after it, is no conflict" {
+    put a/next.txt 0
+    share_notes
+    put a/next.txt 2
+    exchange
+
+    number=3
+    for hooks in .git/hooks /dev/null; do
+        put a/next.txt $number
+        git -C a -c core.hooksPath=$hooks stash -q
+        strata -C a status
+        git -C a -c core.hooksPath=$hooks stash pop -q
+        exchange
+        both_read next.txt $((number++))
+        nobody_asks
+    done
+}
+
 @test "a popped stash does not bring back a file that another machine has deleted" {
     share_notes
     put a/new.md '- milk'
