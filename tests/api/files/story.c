@@ -364,14 +364,14 @@ static void share_first_text(void)
     world_run("mkdir a b && mv box a/work && mv pi b/work");
     save(workspace_of('a'), story->first_text);
     for (const char *name = "ab"; *name != '\0'; name++) {
+        if (*name == 'b') /* as `share` does, it receives first */
+            world_merge(workspace_of('b'), "hub");
         strata *s = world_open(workspace_of(*name), NULL);
         ok(s, strata_track(s, "./"));
         strata_close(s);
+        files_update_by(workspace_of(*name));
+        world_merge("hub", workspace_of(*name));
     }
-
-    files_update_by(workspace_of('a'));
-    world_merge("hub", workspace_of('a'));
-    exchange(workspace_of('b'), NULL);
 }
 
 static int begin_story(void **state)

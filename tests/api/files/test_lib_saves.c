@@ -3,6 +3,7 @@
 
 #include "api/files/saves/arrivals.h"
 #include "api/internal/front_files.h"
+#include "base/util/text_scan.h"
 
 #include <stdlib.h>
 #include <unistd.h>
@@ -105,7 +106,7 @@ static void test_guesses(void **state)
         /* The evidence is clear. */
         {"top\nidle\npaid\n", NULL, "top\nidle\ntea\n", "top\nidle\npaid\ntea\n", 1, "merged",
          NULL},
-        {"top\nidle\npaid\n", NULL, "top\n", "top\npaid\n", 1, "merged", NULL},
+        {"top\nidle\npaid\n", NULL, "top\n", "top\npaid\n", 2, "merged", NULL},
         {"top\nbusy\n", NULL, "tea\ntop\nidle\n", "tea\ntop\nbusy\n", 1, "merged", NULL},
         {"top\nidle\npaid\n", "top\nidle\npaid\nsent\n", "tea\ntop\nidle\n",
          "tea\ntop\nidle\npaid\nsent\n", 1, "merged", NULL},
@@ -183,8 +184,249 @@ static void test_conflict_settled_by_hand(void **state)
     receive(B, A);
 
     const char *settled = "# Todo\n- call\n# Done\n- milk\n- report\n  - due\n  - approved\n";
-    save_gives(settled, settled, 0);
+    save_gives(settled, settled, 1);
 }
+
+/* --- lines that the rule lets go -------------------------------------------------------------- */
+
+static int add_lost_text(void *lost, const strata_pending *pending)
+{
+    st_buf_add(lost, pending->items[0].value, pending->items[0].value_size);
+    return 0;
+}
+
+static bool is_listed(const char *line)
+{
+    ST_AUTO(st_buf_release) struct st_buf lost = st_buf_new();
+    strata *s = world_open(B, "ann");
+    ok(s, strata_pending_each(s, STRATA_PENDING_UNSEEN, 0, add_lost_text, &lost));
+    strata_close(s);
+    return strstr(st_buf_text(&lost), line) != NULL;
+}
+
+static void saves(const char *text)
+{
+    file_put_text(world_path(B "/M.md"), text);
+    files_update_by(B);
+}
+
+static void test_dropped_lines_are_listed(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *first, *second, *saved, *lost;
+    } rows[] = {
+        /* The save seems to correct the line, or to have half of the change. */
+        {"top\nidle\nthe job has run on pi\n", NULL, "top\nidle\nthe job has run on box\n",
+         "on pi"},
+        {"top\nidle\nall is well\npaid\n", NULL, "top\nidle\nall is well\ntea\n", "paid"},
+        {"new\ntop\nidle\npaid\n", NULL, "new\ntop\nidle\ntea\n", "paid"},
+        /* What it seems to have of a later change proves nothing about an earlier one. */
+        {"top\nidle\npaid\n", "top\nidle\npaid\nthe job has run on pi\n",
+         "top\nidle\nthe job has run on box\n", "paid"},
+        {"top\nidle\npaid\n", "top\nidle\npaid\n## Monday\n", "top\nidle\n## Monday\ntea\n",
+         "paid"},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        share("top\nidle\n");
+        arrives(rows[i].first);
+        if (rows[i].second != NULL)
+            arrives(rows[i].second);
+        saves(rows[i].saved);
+        assert_true(is_listed(rows[i].lost));
+    }
+}
+
+static void test_line_of_an_old_arrival_is_listed(void **state)
+{
+    (void)state;
+    char text[512] = "top\nidle\npaid\n";
+    share("top\nidle\n");
+    arrives(text);
+    for (int i = 0; i < 2 * ST_CHANGES_MAX; i++) {
+        snprintf(text + strlen(text), sizeof text - strlen(text), "%d is mine\n", i);
+        saves(text);
+    }
+    saves("top\nidle\ntea\n");
+    assert_true(is_listed("paid"));
+}
+
+static void test_line_beside_a_conflict_is_listed(void **state)
+{
+    (void)state;
+    share("on Monday\ntop\nidle\n");
+    saves("on Friday\ntop\nidle\n");
+    arrives("on Tuesday\ntop\nidle\npaid\n");
+    saves("on Friday\ntop\nidle\ntea\n");
+    assert_true(is_listed("paid"));
+}
+
+/* The writer keeps its text in memory, so its own earlier line does not show that it has seen the merge. */
+static void test_line_of_a_missed_merge_is_listed(void **state)
+{
+    (void)state;
+    share("top\nidle\n");
+    arrives("top\nidle\nthe job has run on pi\n");
+    saves("tea\ntop\nidle\n");
+    saves("tea\ntop\nidle\nthe job has run on box\n");
+    assert_true(is_listed("on pi"));
+}
+
+/* --- new notes and offers --------------------------------------------------------------------- */
+
+static void test_new_notes(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *first, *grown, *saved;
+        const char *item, *offered;
+    } rows[] = {
+        {"# Ida\n- no nuts\n- likes tea\n", NULL, "# Ida\n- has a dog\n", "offer",
+         "- no nuts\n- likes tea\n"},
+        {"# Ida\n- no nuts\n", NULL, "# Ida Lund\n- has a dog\n", "offer", "- no nuts\n"},
+        {"type: person\n## To do\n- [ ] say hello\n- [ ] ask for the address\n## Facts\n- no "
+         "nuts\n",
+         NULL,
+         "type: person\n## To do\n- [ ] say hello\n- [ ] ask for the address\n## Facts\n- has a "
+         "dog\n",
+         "offer", "- no nuts\n"},
+        {"# Ida\n- met at work\n- no nuts\n", "# Ida\n- met at work\n- no nuts\n- likes tea\n",
+         "# Ida\n- met at work\n- has a dog\n", "offer", "- no nuts\n"},
+        /* These are edits. */
+        {"# Ida\n- no nuts\n", NULL, "# Ida\n- no nuts\n- has a dog\n", "", NULL},
+        {"# Ida\n- no nuts\n- likes tea\n", NULL, "# Ida\n- no nuts\n", "", NULL},
+        {"# Ida\n- comes on Monday\n", NULL, "# Ida\n- comes on Friday\n", "", NULL},
+        {"# Ida\nStatus: invited\n", NULL, "# Ida\nStatus: has declined twice\n", "", NULL},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        share(rows[i].first);
+        if (rows[i].grown != NULL)
+            arrives(rows[i].grown);
+        saves(rows[i].saved);
+        assert_string_equal(item(), rows[i].item);
+        if (rows[i].offered == NULL)
+            continue;
+
+        strata *s = world_open(B, "ann");
+        ok(s, st_offer_accept(s, "M.md"));
+        strata_close(s);
+        file_must_have(world_path(B "/M.md"), rows[i].offered);
+        file_must_have(world_path(B "/M.md"), "- has a dog\n");
+        assert_int_equal(file_has(world_path(B "/M.md"), "likes tea"),
+                         i == 0 || rows[i].grown != NULL);
+    }
+}
+
+static void test_offer_outlasts_many_saves(void **state)
+{
+    (void)state;
+    share("top\nidle\n");
+    arrives("top\nidle\npaid\n");
+    saves("tea\ntop\nidle\n");
+    saves("tea\ntop\nidle\n");
+    assert_string_equal(item(), "offer");
+
+    strata *s = world_open(B, "ann");
+    for (int i = 0; i < 70; i++)
+        ok(s, strata_append(s, "M.md", "more", 4));
+    ok(s, st_offer_accept(s, "M.md"));
+    strata_close(s);
+    file_must_have(world_path(B "/M.md"), "paid\n");
+}
+
+/* --- saves during an arrival ------------------------------------------------------------------ */
+
+static const char *const *coming_saves;
+static size_t exchange_count;
+
+static void save_next(void)
+{
+    if (*coming_saves != NULL)
+        file_put_text(world_path(B "/M.md"), *coming_saves++);
+}
+
+/* The journal gets its name after the flush of the new text. */
+static void saves_during_flush(const char *from)
+{
+    if (strstr(from, "/writing") != NULL)
+        save_next();
+}
+
+static void counts_exchange(const char *path)
+{
+    (void)path;
+    exchange_count++;
+}
+
+static void saves_before_exchange(const char *path)
+{
+    (void)path;
+    save_next();
+}
+
+static void overtake_arrival(const char *const *texts)
+{
+    coming_saves = texts;
+    arrives("paid\ntop\nidle\n");
+    world_before_rename = NULL;
+    world_before_exchange = NULL;
+}
+
+static void text_is(const char *wanted)
+{
+    char *text = file_get(world_path(B "/M.md"));
+    assert_string_equal(text, wanted);
+    free(text);
+}
+
+static void test_arrival_waits_for_a_busy_writer(void **state)
+{
+    (void)state;
+    static const char *const texts[] = {"top\nidle\n1\n",
+                                        "top\nidle\n2\n",
+                                        "top\nidle\n",
+                                        "top\nidle\n4\n",
+                                        "top\nidle\n5\n",
+                                        "top\nidle\n6\n",
+                                        "top\nidle\n7\n",
+                                        "top\nidle\n8\n",
+                                        "top\nidle\n9\n",
+                                        "top\nidle\n10\n",
+                                        NULL};
+    share("top\nidle\n");
+    exchange_count = 0;
+    world_before_rename = saves_during_flush;
+    world_before_exchange = counts_exchange;
+    coming_saves = texts;
+    arrives("paid\ntop\nidle\n");
+    while (*coming_saves != NULL)
+        files_update_by(B);
+
+    text_is("paid\ntop\nidle\n10\n");
+    assert_int_equal(exchange_count, 1);
+    assert_string_equal(item(), "");
+    assert_int_equal(listed_count(), 0);
+}
+
+/* The writer goes on from the text that has hidden its save, or from that save; during the update, or after it. */
+static void test_hidden_save_is_not_removed(void **state)
+{
+    (void)state;
+    static const char *const next_saves[] = {"paid\ntop\nidle\njam\n", "top\nidle\ntea\njam\n"};
+    for (int i = 0; i < 4; i++) {
+        const char *next = next_saves[i % 2];
+        bool is_during_update = i < 2;
+        share("top\nidle\n");
+        world_before_exchange = saves_before_exchange;
+        overtake_arrival(
+            (const char *[]){"top\nidle\ntea\n", is_during_update ? next : NULL, NULL});
+        if (!is_during_update)
+            saves(next);
+        text_is("paid\ntop\nidle\ntea\njam\n");
+    }
+}
+
+/* --- kills and damage ------------------------------------------------------------------------- */
 
 static void update_b(void)
 {
@@ -302,6 +544,14 @@ int main(void)
         TEST(test_own_save_in_between),
         TEST(test_only_recent_texts_count),
         TEST(test_conflict_settled_by_hand),
+        TEST(test_dropped_lines_are_listed),
+        TEST(test_line_of_an_old_arrival_is_listed),
+        TEST(test_line_beside_a_conflict_is_listed),
+        TEST(test_line_of_a_missed_merge_is_listed),
+        TEST(test_new_notes),
+        TEST(test_offer_outlasts_many_saves),
+        TEST(test_arrival_waits_for_a_busy_writer),
+        TEST(test_hidden_save_is_not_removed),
         TEST(test_killed_at_each_step),
         TEST(test_removal_after_a_killed_arrival),
         TEST(test_saved_while_it_is_deleted),

@@ -1,12 +1,15 @@
 /* test_nearest_text.c - which of two texts a save was made from. In the rows, "|" ends a line. */
 #include "api/files/decision/nearest_text.h"
 
+#include "api/files/decision/far_lines.h"
 #include "base/util/text_scan.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
 
 #include <cmocka.h>
+
+#define LOG_LINES 20000
 
 #define SEEN    ST_NEAR_NEWER
 #define MERGES  ST_NEAR_OLDER
@@ -113,10 +116,49 @@ static void judge_row(void **state)
         assert_text(&verdict.gone, row->gone);
 }
 
+static struct st_buf long_log(const char *head, const char *tail)
+{
+    struct st_buf text = text_of(head);
+    for (int i = 0; i < LOG_LINES; i++)
+        st_buf_printf(&text, "{\"event\": %d, \"result\": \"all is well\"}\n", i);
+    ST_AUTO(st_buf_release) struct st_buf end = text_of(tail);
+    st_buf_add_str(&text, st_buf_str(&end));
+    return text;
+}
+
+static void test_only_the_ends_of_a_long_log_are_compared(void **state)
+{
+    (void)state;
+    ST_AUTO(st_buf_release) struct st_buf older = long_log("old|", "");
+    ST_AUTO(st_buf_release) struct st_buf newer = long_log("", "paid|");
+    ST_AUTO(st_buf_release) struct st_buf save = long_log("old|", "tea|");
+    ST_AUTO(st_buf_release) struct st_buf base = long_log("", "");
+    struct st_nearest_texts texts = {"l.jsonl", st_buf_str(&older), st_buf_str(&newer),
+                                     st_buf_str(&save)};
+
+    ST_AUTO(st_far_lines_release) struct st_far_lines far;
+    assert_true(st_far_lines_find(&texts, &far));
+    assert_in_range(far.old_count, LOG_LINES - 500, LOG_LINES - 1);
+
+    ST_AUTO(st_nearest_release) struct st_nearest verdict;
+    assert_true(st_nearest_judge(&texts, &verdict));
+    assert_int_equal(verdict.nearness, ST_NEAR_OLDER);
+    assert_text(&verdict.gone, "paid|");
+    assert_true(st_str_equal(st_buf_str(&verdict.base), st_buf_str(&base)));
+
+    /* The whole log has arrived, and the save has all but its last line. */
+    ST_AUTO(st_nearest_release) struct st_nearest of_new_file;
+    texts.older = ST_STR("");
+    assert_true(st_nearest_judge(&texts, &of_new_file));
+    assert_int_equal(of_new_file.nearness, ST_NEAR_NEWER);
+    assert_int_equal(of_new_file.kept_count, LOG_LINES);
+}
+
 int main(void)
 {
     enum { ROW_COUNT = sizeof rows / sizeof *rows };
-    struct CMUnitTest tests[ROW_COUNT];
+    struct CMUnitTest tests[ROW_COUNT + 1] = {
+        [ROW_COUNT] = cmocka_unit_test(test_only_the_ends_of_a_long_log_are_compared)};
     for (size_t i = 0; i < ROW_COUNT; i++)
         tests[i] = (struct CMUnitTest){
             .name = rows[i].name, .test_func = judge_row, .initial_state = (void *)&rows[i]};

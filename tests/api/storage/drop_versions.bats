@@ -475,3 +475,16 @@ conflict() { # conflict [FILE]
     strata -C a revert plan.md --to 1d
     plan_is "first final middle last" a
 }
+
+@test "an offer whose versions were dropped fails, and stays pending" {
+    echo '- the port is 8080' >>a/plan.md
+    syncs a b
+    sed -i s/8080/9090/ b/plan.md
+    syncs b a b
+    sync_and_drop b
+
+    run -1 strata -C b track --merge plan.md
+    has "$output" "their versions were dropped"
+    has "$(strata -C b pending)" plan.md
+    has "$(strata -C b pending --unseen)" 8080
+}

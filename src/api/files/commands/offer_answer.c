@@ -12,7 +12,7 @@
 
 /* An earlier guess may have merged a part of the changes, and that must not appear twice. */
 static int merge_offer(struct st_tracked *t, struct st_offer offer, struct st_conflicts *conflicts,
-                       struct st_buf *text)
+                       struct st_buf *text, bool *lacks_version)
 {
     ST_AUTO(st_buf_release) struct st_buf older = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf newer = st_buf_new();
@@ -22,6 +22,7 @@ static int merge_offer(struct st_tracked *t, struct st_offer offer, struct st_co
     if (code == STRATA_OK && is_known)
         code = st_tracked_read_recent_text(t, (struct st_recent_text){offer.newer_edits, 0}, &newer,
                                            &is_known);
+    *lacks_version |= !is_known;
     if (code != STRATA_OK || !is_known)
         return code;
 
@@ -43,15 +44,16 @@ static int merge_offer(struct st_tracked *t, struct st_offer offer, struct st_co
     return st_tracked_merge_sides(t, list, conflicts, text);
 }
 
-/* Fills the empty `out` with the shared text as all offers would make it. */
-static int merge_offers(struct st_tracked *t, struct st_conflicts *conflicts, struct st_buf *out)
+/* Fills the empty `out` with the shared text as all offers would make it. Sets *lacks_version if it had to skip one. */
+static int merge_offers(struct st_tracked *t, struct st_conflicts *conflicts, struct st_buf *out,
+                        bool *lacks_version)
 {
     struct st_arrivals all = st_arrivals_of(t->e);
     int code = st_tracked_read(t);
     if (code == STRATA_OK)
         st_document_text(&t->text, out);
     for (size_t i = 0; code == STRATA_OK && !out->failed && i < all.offer_count; i++)
-        code = merge_offer(t, all.offers[i], conflicts, out);
+        code = merge_offer(t, all.offers[i], conflicts, out, lacks_version);
     return out->failed ? st_lib_no_memory(t->s) : code;
 }
 
@@ -63,7 +65,7 @@ int st_offer_lines(strata *s, const char *path, struct st_buf *out)
 
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
     ST_AUTO(st_buf_release) struct st_buf now = st_buf_new(), merged = st_buf_new();
-    int code = merge_offers(&t, NULL, &merged);
+    int code = merge_offers(&t, NULL, &merged, &(bool){false});
     if (code != STRATA_OK)
         return code;
 
@@ -85,17 +87,33 @@ static int accept_offers(strata *s, struct st_file_entry *e)
         return st_lib_hint(s, "`strata pending` lists such files");
     }
 
+    if (e->file.held) {
+        st_lib_fail(s, ST_CONFLICT, "%s is on hold, so it cannot get the offered changes", e->path);
+        return st_lib_hint(s, "answer that item first; see: strata pending");
+    }
+
+    bool lacks_version = false;
     t.author = s->agent[0] != '\0' ? s->agent : s->files->agent;
-    code = merge_offers(&t, &t.conflicts, &merged);
+    code = merge_offers(&t, &t.conflicts, &merged, &lacks_version);
     if (code == STRATA_OK)
         code =
             st_tracked_record_lines(&t, st_buf_str(&merged), ST_ACTION_RECORD, ST_BASE_CURRENT, 0);
     if (code != STRATA_OK)
         return code;
 
-    e->file.has_new_guess = false;
-    st_entry_answer_guess(s, e);
-    return st_tracked_update(&t, ST_REQUEST_NONE);
+    if (!lacks_version) {
+        e->file.has_new_guess = false;
+        st_entry_answer_guess(s, e);
+    }
+    code = st_tracked_update(&t, ST_REQUEST_NONE);
+    if (code != STRATA_OK || !lacks_version)
+        return code;
+
+    st_lib_fail(s, ST_NOT_FOUND,
+                "%s lacks offered changes, because their versions were dropped or redacted",
+                e->path);
+    return st_lib_hint(s, "`strata pending --unseen` may still have the lines; `strata track` with "
+                          "the file's name closes the item");
 }
 
 int st_offer_accept(strata *s, const char *given)

@@ -12,6 +12,8 @@
 #define SPELLING_SIZE_MAX 2
 /* A longer ID is random. */
 #define COUNTED_ID_SIZE_MAX 12
+/* A line's other version is looked for among so many lines. */
+#define COMPARED_LINES_MAX 50
 /* This bounds the time for a long line. */
 #define COMPARED_WORDS_MAX 100
 
@@ -96,8 +98,7 @@ static struct st_str id_of(struct st_str row)
     return st_line_trim(st_take_until(&member, '}'));
 }
 
-/* The text of a list item behind its checkbox, whose "x" would count as a word. */
-static struct st_str without_checkbox(struct st_str line)
+struct st_str st_line_without_checkbox(struct st_str line)
 {
     bool has_box = line.n > 5 && line.p[1] == ' ' && line.p[2] == '[' && line.p[4] == ']';
     return has_box ? st_text_from(line, 5) : line;
@@ -132,7 +133,7 @@ void st_line_add_key(struct st_str line, struct st_buf *out)
 
 void st_line_add_shape(struct st_str line, struct st_buf *out)
 {
-    line = without_checkbox(line);
+    line = st_line_without_checkbox(line);
     for (size_t i = 0; i < line.n; i++)
         if (line.p[i] != ' ' && !isdigit((unsigned char)line.p[i]))
             st_buf_add_char(out, line.p[i]);
@@ -179,7 +180,7 @@ enum st_line_likeness st_line_likeness(enum st_format format, struct st_str old,
 {
     if (format == ST_FORMAT_JSON_LINES && id_of(old).n > 0)
         return likeness_by_id(old, new);
-    if (has_words_of(without_checkbox(old), without_checkbox(new)))
+    if (has_words_of(st_line_without_checkbox(old), st_line_without_checkbox(new)))
         return ST_LINE_CORRECTS;
 
     /* The entries of a log resemble each other. The dates and times in front tell them apart. */
@@ -227,4 +228,27 @@ bool st_lines_add_surplus(struct st_str text, struct st_str other, const char *p
         }
     }
     return st_map_release(&counts) && !out->failed;
+}
+
+static bool has_version_of(enum st_format format, struct st_str lines, struct st_str line)
+{
+    struct st_str label = st_line_label(line);
+    for (size_t i = 0; i < COMPARED_LINES_MAX && lines.n > 0; i++) {
+        struct st_str other = st_take_until(&lines, '\n');
+        bool has_label = label.n > 0 && st_str_equal(label, st_line_label(other));
+        if (has_label || st_line_likeness(format, line, other) != ST_LINES_DIFFER)
+            return true;
+    }
+    return false;
+}
+
+bool st_lines_have_own_entry(enum st_format format, struct st_str lines, struct st_str other)
+{
+    for (struct st_str line; st_line_next(&lines, &line);) {
+        struct st_str words = line;
+        bool is_entry = st_take_prose_word(&words).n > 0 && line.p[0] != '#';
+        if (is_entry && !has_version_of(format, other, line))
+            return true;
+    }
+    return false;
 }

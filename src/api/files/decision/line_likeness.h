@@ -19,6 +19,8 @@ void st_line_add_key(struct st_str line, struct st_buf *out);
 /* The same, but also without its digits and its checkbox. */
 void st_line_add_shape(struct st_str line, struct st_buf *out);
 
+/* The text of a list item behind its checkbox, whose "x" would count as a word. */
+struct st_str st_line_without_checkbox(struct st_str line);
 /* The start of the line, up to its first colon that ends a word or a key of JSON. Empty: there is none. */
 struct st_str st_line_label(struct st_str line);
 /* The first date and time of day in the line, or the one that it has. Empty: there is none. */
@@ -29,5 +31,7 @@ bool st_name_has_date(const char *path);
 /* Appends each line that `text` has more often than `other`, behind the prefix. Skips empty lines. False: out of memory. */
 bool st_lines_add_surplus(struct st_str text, struct st_str other, const char *prefix,
                           struct st_buf *out);
+/* Whether one of the lines is no heading, and resembles none of the other lines. */
+bool st_lines_have_own_entry(enum st_format format, struct st_str lines, struct st_str other);
 
 #endif

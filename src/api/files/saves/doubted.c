@@ -1,7 +1,14 @@
-/* doubted.c - lists the lines that a save removes, although its writer may not have seen them. */
+/*
+ * doubted.c - lists the lines of other writers that a save removes, unless it proves that its writer has seen them.
+ *
+ * This does not depend on what the rule for outdated saves decides. If "- due on Monday" arrives, and the save has
+ * "- due on Friday" instead, the rule takes that for a correction. The file gets the save, and "- due on Monday" is listed.
+ */
 #include "api/files/saves/doubted.h"
 
+#include "api/files/decision/line_likeness.h"
 #include "base/util/hash_map.h"
+#include "engine/markdown/text_edit.h"
 
 /* Enough of a line to recognise it. Bytes. */
 #define QUOTE_SIZE_MAX 80
@@ -14,12 +21,26 @@ static bool is_doubted(const struct st_new_save *save, const struct st_run *r)
     return r->edit > save->order->seen_edits && !is_own;
 }
 
-/* A line that the save has moved to another file is not lost. */
-static bool loses_line(const struct st_map *moved, const struct st_run *r, struct st_lines_id lines)
+/* A line is the same after a tick, with another indentation, or with a comma behind it. */
+static struct st_str key_of(struct st_str line)
 {
-    for (uint32_t k = lines.first; k <= lines.last; k++)
-        if (st_run_line(r, k).n > 0 && st_map_get(moved, 0, st_run_line(r, k)) == 0)
+    return st_line_without_checkbox(st_line_trim(st_line_without_comma(line)));
+}
+
+static void add_keys(struct st_map *keys, struct st_str lines)
+{
+    while (lines.n > 0)
+        *st_map_at(keys, 0, key_of(st_take_until(&lines, '\n'))) = 1;
+}
+
+/* A line that the save adds again, in this file or another, is not lost. */
+static bool loses_line(const struct st_map *added, const struct st_run *r, struct st_lines_id lines)
+{
+    for (uint32_t k = lines.first; k <= lines.last; k++) {
+        struct st_str key = key_of(st_run_line(r, k));
+        if (key.n > 0 && st_map_get(added, 0, key) == 0)
             return true;
+    }
     return false;
 }
 
@@ -37,33 +58,37 @@ static void report(const struct st_new_save *save, const struct st_run *r)
     st_lib_notice(t->s, "%s: %zu %s that %.*s added %s removed: \"%.*s\"; see: strata pending%s",
                   t->e->path, count, count == 1 ? "line" : "lines", (int)agent.n, agent.p,
                   count == 1 ? "was" : "were", (int)line.n, line.p,
-                  save->order->offers ? "" : " --unseen");
+                  st_order_has_offer(save->order) ? "" : " --unseen");
 }
 
 void st_new_save_list_doubted(struct st_new_save *save)
 {
     struct st_tracked *t = save->t;
     const struct st_run *first = NULL;
-    struct st_map moved = {0};
-    for (struct st_str rest = st_buf_str(&save->order->moved); rest.n > 0;)
-        *st_map_at(&moved, 0, st_take_until(&rest, '\n')) = 1;
+    struct st_map added = {0};
+    if (!save->order->lists_removals)
+        return;
 
-    for (size_t i = 0; save->order->lists_removals && i < t->ops.count; i++) {
+    add_keys(&added, st_buf_str(&save->order->moved));
+    for (size_t i = 0; i < t->ops.count; i++)
+        add_keys(&added, t->ops.list[i].op.value);
+
+    for (size_t i = 0; i < t->ops.count; i++) {
         struct st_op *op = &t->ops.list[i].op;
         struct st_lines_id lines;
         for (struct st_str cuts = op->cuts; cuts.n > 0 && st_lines_take(&cuts, &lines);) {
             const struct st_run *r = st_document_run(&save->base, lines.run);
-            if (r == NULL || !is_doubted(save, r) || !loses_line(&moved, r, lines))
+            if (r == NULL || !is_doubted(save, r) || !loses_line(&added, r, lines))
                 continue;
             op->dot = r->id.dot;
             first = first != NULL ? first : r;
         }
     }
-    t->failed |= !st_map_release(&moved);
+    t->failed |= !st_map_release(&added);
 
     /* A hook of Git speaks only of what needs an answer. */
-    bool may_speak =
-        save->order->offers || (first != NULL && t->s->files->caller == ST_CALLED_BY_USER);
+    bool may_speak = st_order_has_offer(save->order) ||
+                     (first != NULL && t->s->files->caller == ST_CALLED_BY_USER);
     if (save->order->gone.n > 0 && may_speak)
         report(save, first);
 }

@@ -3,6 +3,8 @@
  *
  * It goes back through the file's changes (arrivals.h) for as long as the save lacks them. A writer that has one change
  * has seen all earlier ones, so most saves cost one comparison.
+ *
+ * On the way it looks for proof of what the writer has seen. Without such proof, doubted.c lists each line that the save removes.
  */
 #include "api/files/saves/recent_texts.h"
 
@@ -10,7 +12,10 @@
 #include "api/files/list/grant_marks.h"
 #include "api/files/saves/arrivals.h"
 #include "api/files/versions/common_entries.h"
+#include "api/files/versions/earlier_texts.h"
 #include "api/files/versions/stored_text.h"
+
+#include <sys/param.h>
 
 struct text_search {
     struct st_tracked *t;
@@ -18,7 +23,9 @@ struct text_search {
     struct st_file_facts *f;
     struct st_buf
         after; /* the text after the change that comes next, unless that is the shown one */
+    uint64_t after_edits; /* the file has shown so many with that text */
     bool is_first;
+    bool has_missed_merge; /* the writer may have gone on from its own save */
 };
 
 /* Removing a version is how a writer settles a conflict. */
@@ -41,18 +48,23 @@ static bool is_no_file(struct st_recent_text text)
     return text.edits == 0 && text.saved == 0;
 }
 
-/* A file of another name is usually replaced on purpose. */
-static bool may_be_begun_twice(const char *path)
+/* Strata has replaced a save by its merge. What that has added, the file may have had before. */
+static bool is_merge(struct st_recent_change change)
 {
-    return st_name_has_date(path) && st_format_of(path) != ST_FORMAT_JSON;
+    return change.arrived_ms != 0 && change.before.saved != 0;
+}
+
+static bool has_other_title(const struct st_file_facts *f)
+{
+    enum st_format format = st_format_of(f->path);
+    return !st_str_equal(st_title_line(format, f->text), st_title_line(format, f->shown_text));
 }
 
 /* Two writers that begin a note may give it the same title. */
 static void add_common_title(const struct st_file_facts *f, struct st_buf *out)
 {
-    enum st_format format = st_format_of(f->path);
-    struct st_str title = st_title_line(format, f->text);
-    if (title.n > 0 && st_str_equal(title, st_title_line(format, f->shown_text)))
+    struct st_str title = st_title_line(st_format_of(f->path), f->text);
+    if (title.n > 0 && !has_other_title(f))
         st_buf_add_line(out, title);
 }
 
@@ -81,14 +93,14 @@ static int try_text(struct text_search *x, struct st_recent_change change,
             return code;
     }
 
-    /* Agents also replace a note that has grown. So the save must have its title, and the others may only have
-     * appended to it. */
-    if (is_no_file(change.before) && !x->is_first) {
-        bool has_other_title =
-            before->n == 0 && st_title_line(st_format_of(x->f->path), x->f->shown_text).n > 0;
-        bool has_only_grown = st_text_has_prefix(x->f->shown_text, st_buf_str(&x->after));
-        if (step->shares_lines || has_other_title || !has_only_grown)
-            return STRATA_OK;
+    /* A text that has hidden a save lacks that save's lines, but nobody has removed them. With "a one" hidden by
+     * "theirs a", the save "a one two" gives "theirs a one two". */
+    bool is_hidden = change.before.saved != 0 && step->undoes_removal &&
+                     st_tracked_was_saved(x->t, st_buf_str(before), x->f->shown.edits);
+    if (is_hidden) {
+        step->undoes_removal = false;
+        st_buf_reset(&step->base);
+        st_buf_add_str(&step->base, st_buf_str(before));
     }
 
     st_nearest_release(&x->seen->verdict);
@@ -109,6 +121,70 @@ static bool is_by_finder(const struct text_search *x, struct st_recent_change ch
            st_str_equal(latest->agent, st_str_of(t->s->agent));
 }
 
+/* A line of a change proves that the writer has seen all earlier changes. But it may be there by chance, so only many
+ * lines prove that the writer has seen this change itself. If "one" arrives and then "two three", the save "two" has
+ * removed "one" on purpose, and only "three" is listed. */
+static void note_proof(struct text_search *x, struct st_recent_change change, size_t kept_count)
+{
+    x->has_missed_merge |= is_merge(change) && kept_count == 0;
+    if (is_merge(change) || x->has_missed_merge || kept_count == 0)
+        return;
+
+    uint64_t edits = kept_count > ST_ROUTINE_LINES_MAX ? x->after_edits : change.before.edits;
+    x->f->seen_edits = MAX(x->f->seen_edits, edits);
+}
+
+static bool are_fields(struct st_str lines)
+{
+    while (lines.n > 0)
+        if (st_line_label(st_take_until(&lines, '\n')).n == 0)
+            return false;
+    return true;
+}
+
+/* Two writers have perhaps each begun the note if each text has an entry of its own, and they share no more than a
+ * template. "# Ida, - likes tea" and "# Ida, - has a dog" are two notes, but "# Ida, - likes green tea" is an edit. */
+static int compare_new_note(struct text_search *x, struct st_str note, size_t kept_count)
+{
+    struct st_file_facts *f = x->f;
+    enum st_format format = st_format_of(f->path);
+    bool is_value = st_text_find(note, " ") == NULL && st_line_count(note) == 1;
+    if (format == ST_FORMAT_JSON || f->is_code || is_value || kept_count > ST_ROUTINE_LINES_MAX)
+        return STRATA_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf own = st_buf_new(), removed = st_buf_new();
+    struct st_buf *gone = &x->seen->note_gone;
+    if (!st_lines_add_surplus(note, f->text, "", gone) ||
+        !st_lines_add_surplus(note, f->shown_text, "", &removed) ||
+        !st_lines_add_surplus(f->text, f->shown_text, "", &own))
+        return st_lib_no_memory(x->t->s);
+
+    /* Agents also replace a note that has a history. So if it has changed since, it must only have grown from a short start. */
+    bool has_history =
+        removed.n > 0 || st_line_count(note) > 2 * ST_ROUTINE_LINES_MAX || has_other_title(f);
+    f->note_gone = st_buf_str(gone);
+    bool has_two_entries = st_lines_have_own_entry(format, f->note_gone, st_buf_str(&own)) &&
+                           st_lines_have_own_entry(format, st_buf_str(&own), f->note_gone);
+    if (has_two_entries && (x->is_first || !has_history))
+        f->note_edits = x->after_edits;
+
+    /* To set a field, as from "pi: idle" to "pi: working", is the usual first edit, and drops no entry. */
+    if (!has_two_entries && kept_count > 0 && are_fields(f->note_gone) && own.n > 0)
+        f->seen_edits = MAX(f->seen_edits, x->after_edits);
+    return STRATA_OK;
+}
+
+/* Two writers often begin one daily note, so those are merged: "# Monday, - rent" arrives, "# Monday, - tea" is saved, and
+ * the file gets both entries. Any other note may well be replaced on purpose, so it is only offered back. */
+static bool is_second_daily_note(const struct text_search *x, size_t kept_count)
+{
+    const struct st_file_facts *f = x->f;
+    if (!st_name_has_date(f->path) || st_format_of(f->path) == ST_FORMAT_JSON || kept_count > 0)
+        return false;
+    return x->is_first ||
+           (st_text_has_prefix(f->shown_text, st_buf_str(&x->after)) && !has_other_title(f));
+}
+
 static int go_back(struct text_search *x, struct st_recent_change change, bool *goes_on)
 {
     ST_AUTO(st_buf_release) struct st_buf before = st_buf_new();
@@ -119,10 +195,14 @@ static int go_back(struct text_search *x, struct st_recent_change change, bool *
 
     if (is_no_file(change.before))
         add_common_title(x->f, &before);
-    code = judge(x, &before, x->is_first ? x->f->shown_text : st_buf_str(&x->after), &step);
+    struct st_str after = x->is_first ? x->f->shown_text : st_buf_str(&x->after);
+    code = judge(x, &before, after, &step);
+    if (code == STRATA_OK && is_no_file(change.before) && change.arrived_ms > ST_ARRIVED_WITH_JOIN)
+        code = compare_new_note(x, after, step.kept_count);
     if (code != STRATA_OK)
         return code;
 
+    note_proof(x, change, step.kept_count);
     enum st_nearness nearness = step.nearness;
     bool is_unclear = nearness == ST_NEAR_PERHAPS_OLDER || nearness == ST_NEAR_NEITHER;
     if (is_unclear && is_by_finder(x, change)) {
@@ -135,20 +215,16 @@ static int go_back(struct text_search *x, struct st_recent_change change, bool *
     bool is_arrival = change.arrived_ms != 0;
     bool is_seen = nearness == ST_NEAR_NEWER && step.shares_lines;
     bool ends_at_save = !is_arrival && is_unclear;
-    bool is_merge = change.before.saved != 0; /* what it has added, the file may have had before */
-    *goes_on = (!is_seen || is_merge) && !ends_at_save && nearness != ST_NEAR_EQUALS_OLDER;
+    *goes_on = (!is_seen || is_merge(change)) && !ends_at_save && nearness != ST_NEAR_EQUALS_OLDER;
 
-    bool is_possible = !is_no_file(change.before) || may_be_begun_twice(x->f->path);
-    bool may_be_unseen = is_no_file(change.before) ? nearness == ST_NEAR_OLDER
-                                                   : !is_seen && nearness != ST_NEAR_BOTH;
-    if (is_arrival && may_be_unseen)
-        x->f->seen_edits = change.before.edits;
+    bool is_possible = !is_no_file(change.before) || is_second_daily_note(x, step.kept_count);
     if (is_arrival && is_possible && is_nearer(nearness))
         code = try_text(x, change, &before, &step);
 
     st_buf_release(&x->after);
     x->after = before;
     before = st_buf_new();
+    x->after_edits = change.before.edits;
     x->is_first = false;
     return code;
 }
@@ -158,18 +234,23 @@ int st_tracked_find_nearest(struct st_tracked *t, struct st_observation *seen,
 {
     struct st_arrivals all = st_arrivals_of(t->e);
     f->seen_edits = f->shown.edits;
-    if (!f->has_shown || all.change_count == 0 || st_stored_is_binary(f->text) ||
-        settles_conflict(&t->conflicts, f))
+    if (!f->has_shown || all.change_count == 0 || st_stored_is_binary(f->text))
         return STRATA_OK;
 
     /* Whoever gets a lock or a key reads the files that it depends on afterwards. */
     struct st_grant_times grants = st_grant_marks_of_file(t->s, f->path);
-    size_t first = all.change_count;
-    for (size_t i = all.change_count; i-- > 0;)
-        if (all.changes[i].arrived_ms > grants.read_ms)
-            first = i;
+    size_t first = 0;
+    while (grants.read_ms != 0 && first < all.change_count &&
+           all.changes[first].arrived_ms <= grants.read_ms)
+        first++;
+    if (first == all.change_count)
+        return STRATA_OK;
 
-    struct text_search x = {t, seen, f, st_buf_new(), .is_first = true};
+    f->seen_edits = grants.read_ms != 0 ? all.changes[first].before.edits : 0;
+    if (settles_conflict(&t->conflicts, f))
+        return STRATA_OK;
+
+    struct text_search x = {t, seen, f, st_buf_new(), f->shown.edits, .is_first = true};
     int code = STRATA_OK;
     bool goes_on = true;
     for (size_t i = all.change_count; code == STRATA_OK && goes_on && i-- > first;)

@@ -4,7 +4,7 @@
 
 #include "api/files/decision/observation.h"
 
-/* Sets f->nearest. Needs the saved and the shown text. */
+/* Sets f->nearest, f->seen_edits and the facts about a new note. Needs the saved and the shown text. */
 int st_tracked_find_nearest(struct st_tracked *t, struct st_observation *seen,
                             struct st_file_facts *f);
 

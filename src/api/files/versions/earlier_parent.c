@@ -11,22 +11,27 @@
 /* A writer that has missed more saves is merged with the present text too. */
 #define SAVES_MISSED_MAX 64
 
-static const struct st_save *find_by_checksum(struct st_saves *h, uint64_t checksum)
+/* Searches the recent saves, and all that came after so many edits. */
+static const struct st_save *find_by_checksum(struct st_saves *h, uint64_t checksum, uint64_t after)
 {
-    for (size_t age = 0; age < SAVES_MISSED_MAX && st_saves_reach(h, age); age++)
+    for (size_t age = 0; st_saves_reach(h, age); age++) {
+        if (age >= SAVES_MISSED_MAX && h->list[age]->edits < after)
+            break;
         if (st_saves_get(h, age)->header.checksum == checksum)
             return h->list[age];
+    }
     return NULL;
 }
 
-int st_tracked_find_saved(struct st_tracked *t, uint64_t checksum, struct st_buf *out)
+int st_tracked_find_saved(struct st_tracked *t, uint64_t checksum, uint64_t after,
+                          struct st_buf *out)
 {
     int code = st_lib_begin(t->s);
     if (code != STRATA_OK)
         return code;
 
     ST_AUTO(st_saves_release) struct st_saves h = st_saves_begin(t, t->now.edits);
-    const struct st_save *save = find_by_checksum(&h, checksum);
+    const struct st_save *save = find_by_checksum(&h, checksum, after);
     if (save != NULL && !st_save_has_wrong_checksum(&h, save)) {
         st_buf_release(out);
         *out = st_saves_text_of(&h, save->age);
@@ -37,7 +42,7 @@ int st_tracked_find_saved(struct st_tracked *t, uint64_t checksum, struct st_buf
 static bool start_from_save(struct st_tracked *t, struct st_saves *h, struct st_str text,
                             struct st_document *base)
 {
-    const struct st_save *save = find_by_checksum(h, st_text_checksum(text));
+    const struct st_save *save = find_by_checksum(h, st_text_checksum(text), UINT64_MAX);
     if (save == NULL || save->edits < h->resets.last_edit)
         return false;
 

@@ -8,7 +8,8 @@
  * *base its lines. Then sets *is_parent. */
 int st_tracked_start_from(struct st_tracked *t, struct st_str text, struct st_document *base,
                           bool *is_parent);
-/* Sets `out` to the text of a recent save with that checksum, if there is one. */
-int st_tracked_find_saved(struct st_tracked *t, uint64_t checksum, struct st_buf *out);
+/* Sets `out` to the text of the save with that checksum, if one came after so many edits. */
+int st_tracked_find_saved(struct st_tracked *t, uint64_t checksum, uint64_t after,
+                          struct st_buf *out);
 
 #endif

@@ -64,7 +64,9 @@ struct st_tracked {
     bool is_screened;  /* the text that is being recorded has passed the gate as a whole */
     bool may_wait;     /* the file only receives edits, so a later update can write it as well */
     bool awaits_git;   /* the update has failed because Git was at work, or did not answer */
-    bool reads_recent; /* texts may lack old lines, until st_tracked_read_history() */
+    bool has_new_save; /* a writer has saved the file during the update, so it was not replaced */
+    unsigned retry_count; /* of the update, for that reason */
+    bool reads_recent;    /* texts may lack old lines, until st_tracked_read_history() */
     /* The text as it is now; read anew by st_tracked_read(). */
     struct st_document text;
     struct st_file_merge merge;
