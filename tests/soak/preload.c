@@ -4,6 +4,7 @@
  *   SOAK_CLOCK_S   seconds that are added to the wall clock
  *   SOAK_CLOCKS    a file with the `shifts` of a machine's clocks; they may change at any time
  *   SOAK_DISK      a directory: no file in it grows while the file <directory>.full exists
+ *   SOAK_FLUSH_MS  each fsync() and fdatasync() takes so much longer
  *   SOAK_KILL_AT   a number n: the process gets SIGKILL before its n-th write; its children do not
  *   SOAK_SEED      a number that decides what getentropy() gives, and so the id of a new replica
  */
@@ -121,4 +122,23 @@ ssize_t pwrite(int fd, const void *p, size_t size, off_t at)
 ssize_t pwrite64(int fd, const void *p, size_t size, off64_t at)
 {
     return pwrite(fd, p, size, at);
+}
+
+static void delay_flush(void)
+{
+    const char *delay_ms = getenv("SOAK_FLUSH_MS");
+    if (delay_ms != NULL)
+        usleep((useconds_t)atol(delay_ms) * 1000);
+}
+
+int fsync(int fd)
+{
+    delay_flush();
+    return (int)syscall(SYS_fsync, fd);
+}
+
+int fdatasync(int fd)
+{
+    delay_flush();
+    return (int)syscall(SYS_fdatasync, fd);
 }

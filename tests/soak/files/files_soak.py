@@ -16,6 +16,7 @@ sys.path += [str(TESTS / "soak"), str(TESTS / "frontends/cli/cluster")]
 
 import files_accident_rules
 import files_checker
+import files_rewriters
 import files_writers
 import machines
 from files_accidents import ACCIDENTS, Scene
@@ -97,6 +98,7 @@ def main() -> None:
     parser.add_argument("--over", choices=TRANSPORTS, default="sync", help="how records travel")
     parser.add_argument("--watch", action="store_true", help="with `--over sync`: two replicas run `strata watch`")
     parser.add_argument("--writers", action="store_true", help="play slow and dying writers beside sync services")
+    parser.add_argument("--rewriters", action="store_true", help="play quick whole-file writers on a slow disk")
     parser.add_argument("--recurring", action="store_true", help="agents also add and remove the same errands")
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000))
     parser.add_argument("--rounds", type=int, default=6, help="six have each mix of hooks and kills")
@@ -110,8 +112,8 @@ def main() -> None:
         parser.error("--accidents needs --over sync, without --watch")
     if args.watch and args.over != "sync":
         parser.error("--watch needs --over sync")
-    if args.writers and args.over != "sync":
-        parser.error("--writers needs --over sync")
+    if (args.writers or args.rewriters) and args.over != "sync":
+        parser.error("--writers and --rewriters need --over sync")
     if args.over == "cluster":
         machines.prepare()
 
@@ -120,6 +122,8 @@ def main() -> None:
         transport = TRANSPORTS[args.over](site, random.Random(args.seed))
         if args.writers:
             files_writers.simulate(transport, args.rounds)
+        elif args.rewriters:
+            files_rewriters.simulate(transport, args.rounds)
         else:
             simulate(transport, args)
 

@@ -15,6 +15,7 @@ file_soaks += {'recurring-commits': ['--recurring', '--over', 'commits', '--seed
 file_soaks += {'stale-json': ['--seed', '13', '--rounds', '1', '--accidents']}
 if host_machine.system() == 'linux' and not get_option('portable')
   file_soaks += {'writers': ['--writers', '--seed', '1', '--rounds', '2']}
+  file_soaks += {'rewriters': ['--rewriters', '--seed', '1', '--rounds', '10']}
 endif
 if has_cluster
   file_soaks += {'cluster': ['--over', 'cluster', '--seed', '8', '--rounds', '2']}
