@@ -1,6 +1,7 @@
 """On each replica, a program reads a note, adds a line, and writes the whole note back, many times a second.
 
-A real sync service runs beside it, on a disk that flushes slowly. So saves fall into each step of an arrival.
+A real sync service runs beside it, on a disk that flushes slowly. The program pauses before or after a write,
+so reads and saves fall into each step of an arrival.
 In the end, the operator accepts all offers. Then each replica must have each line exactly once.
 """
 
@@ -26,8 +27,10 @@ def rewrite(replica: Replica, path: str, seed: float) -> list[str]:
     for line in lines:
         text = replica.read(path)
         assert text is not None, f"{replica.name} has lost {path}"
+        pause_s, thinks = chance.choice(PAUSES_S), chance.random() < 0.5
+        time.sleep(pause_s if thinks else 0)
         replica.write(path, text + line, by_rename=chance.random() < 0.3)
-        time.sleep(chance.choice(PAUSES_S))
+        time.sleep(0 if thinks else pause_s)
     return lines
 
 

@@ -25,6 +25,7 @@ struct text_search {
         after; /* the text after the change that comes next, unless that is the shown one */
     uint64_t after_edits; /* the file has shown so many with that text */
     bool is_first;
+    bool lacks_arrival;
     bool has_missed_merge; /* the writer may have gone on from its own save */
 };
 
@@ -134,14 +135,6 @@ static void note_proof(struct text_search *x, struct st_recent_change change, si
     x->f->seen_edits = MAX(x->f->seen_edits, edits);
 }
 
-static bool are_fields(struct st_str lines)
-{
-    while (lines.n > 0)
-        if (st_line_label(st_take_until(&lines, '\n')).n == 0)
-            return false;
-    return true;
-}
-
 /* Two writers have perhaps each begun the note if each text has an entry of its own, and they share no more than a
  * template. "# Ida, - likes tea" and "# Ida, - has a dog" are two notes, but "# Ida, - likes green tea" is an edit. */
 static int compare_new_note(struct text_search *x, struct st_str note, size_t kept_count)
@@ -167,10 +160,6 @@ static int compare_new_note(struct text_search *x, struct st_str note, size_t ke
                            st_lines_have_own_entry(format, st_buf_str(&own), f->note_gone);
     if (has_two_entries && (x->is_first || !has_history))
         f->note_edits = x->after_edits;
-
-    /* To set a field, as from "pi: idle" to "pi: working", is the usual first edit, and drops no entry. */
-    if (!has_two_entries && kept_count > 0 && are_fields(f->note_gone) && own.n > 0)
-        f->seen_edits = MAX(f->seen_edits, x->after_edits);
     return STRATA_OK;
 }
 
@@ -217,6 +206,10 @@ static int go_back(struct text_search *x, struct st_recent_change change, bool *
     bool ends_at_save = !is_arrival && is_unclear;
     *goes_on = (!is_seen || is_merge(change)) && !ends_at_save && nearness != ST_NEAR_EQUALS_OLDER;
 
+    bool may_be_unseen = is_no_file(change.before) ? nearness == ST_NEAR_OLDER
+                                                   : !is_seen && nearness != ST_NEAR_BOTH;
+    x->lacks_arrival |= is_arrival && may_be_unseen;
+
     bool is_possible = !is_no_file(change.before) || is_second_daily_note(x, step.kept_count);
     if (is_arrival && is_possible && is_nearer(nearness))
         code = try_text(x, change, &before, &step);
@@ -227,6 +220,26 @@ static int go_back(struct text_search *x, struct st_recent_change change, bool *
     x->after_edits = change.before.edits;
     x->is_first = false;
     return code;
+}
+
+/* To change a heading or set a field drops no entry. If the save lacks no arrival, "pi: idle" can become "pi: working"
+ * without being listed. Without memory, it is listed. */
+static bool only_sets_fields(const struct st_file_facts *f)
+{
+    ST_AUTO(st_buf_release) struct st_buf gone = st_buf_new(), own = st_buf_new();
+    if (st_text_has_prefix(f->text, f->shown_text))
+        return true;
+    if (!st_lines_add_surplus(f->shown_text, f->text, "", &gone) ||
+        !st_lines_add_surplus(f->text, f->shown_text, "", &own))
+        return false;
+
+    for (struct st_str rest = st_buf_str(&gone), line; st_line_next(&rest, &line);) {
+        struct st_str label = st_line_label(st_line_trim(line));
+        bool is_set = label.n > 0 && own.n > 0 && memmem(own.p, own.n, label.p, label.n) != NULL;
+        if (!is_set && !st_text_starts(line, "#"))
+            return false;
+    }
+    return true;
 }
 
 int st_tracked_find_nearest(struct st_tracked *t, struct st_observation *seen,
@@ -255,6 +268,9 @@ int st_tracked_find_nearest(struct st_tracked *t, struct st_observation *seen,
     bool goes_on = true;
     for (size_t i = all.change_count; code == STRATA_OK && goes_on && i-- > first;)
         code = go_back(&x, all.changes[i], &goes_on);
+
+    if (f->seen_edits < f->shown.edits && !x.lacks_arrival && only_sets_fields(f))
+        f->seen_edits = f->shown.edits;
 
     /* The holder may have read other files too. So only clear evidence speaks for another writer. */
     bool precedes_turn = f->nearest.verdict != NULL && f->nearest.arrived_ms <= grants.turn_ms;
