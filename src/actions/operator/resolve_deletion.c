@@ -15,7 +15,7 @@ const struct param param_restore_deletion = {
 const struct param param_accept_deletion = {
     .name = "accept",
     .option = "--accept",
-    .help = "accept such a removal or deletion",
+    .help = "accept such a removal or deletion; for a rename, the edits move to the new name",
     .type = PARAM_FLAG,
 };
 
@@ -52,16 +52,23 @@ static bool names_file_item(const struct action_call *call)
 static int resolve_return(struct action_call *call, const char *id, bool keeps)
 {
     json_auto_t *found = NULL;
-    int code = cases_list(call->s, &(struct case_query){.id = id, .brief = true}, &found);
-    const char *path = out_json_get(json_array_get(json_object_get(found, "cases"), 0), "subject");
+    int code = cases_list(call->s, &(struct case_query){.id = id}, &found);
+    const json_t *item = json_array_get(json_object_get(found, "cases"), 0);
+    const char *path = out_json_get(item, "subject");
     if (code == STRATA_OK && path[0] == '\0')
         return refuse_settled(call, id);
 
+    size_t count = 1;
+    bool is_rename = json_object_get(json_object_get(item, "evidence"), "new_paths") != NULL;
     if (code == STRATA_OK)
-        code = st_return_answer(call->s, path, keeps);
+        code = is_rename ? st_rename_answer(call->s, path, keeps, &count)
+                         : st_return_answer(call->s, path, keeps);
     if (code != STRATA_OK)
         return code;
-    return action_pack(call, "{s:s,s:b,s:i}", "settled", id, "restored", keeps, "count", 1);
+    if (count == 0)
+        return refuse_settled(call, id);
+    return action_pack(call, "{s:s,s:b,s:I,s:b}", "settled", id, "restored", keeps, "count",
+                       (json_int_t)count, "moved", is_rename && !keeps);
 }
 
 int resolve_deletion(struct action_call *call, bool has_other_options)
@@ -107,10 +114,13 @@ void resolve_say_deletion(struct action_call *call)
     json_int_t count = json_integer_value(json_object_get(call->result, "count"));
     struct say_words files = say_count((uint64_t)count, "file", "files");
     bool restores = action_given(call, &param_restore_deletion);
-    if (names_file_item(call))
-        action_say_done(call, id, "%s",
-                        restores ? "kept the file"
-                                 : "deleted the file; its text stays in the history");
+    if (json_is_true(json_object_get(call->result, "moved")))
+        action_say_done(call, id, "moved the edits of %s to the new name, and removed the old one",
+                        files.text);
+    else if (names_file_item(call) && restores)
+        action_say_done(call, id, "kept the %s", count == 1 ? "file" : "files");
+    else if (names_file_item(call))
+        action_say_done(call, id, "deleted the file; its text stays in the history");
     else if (restores)
         action_say_done(call, id, "restored %s", files.text);
     else

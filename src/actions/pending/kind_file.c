@@ -36,14 +36,12 @@ static const struct file_wording {
          "you fix the cause.",
          true,
          {{"untrack", "Stop sharing it", "untrack", NULL}}},
-    [ST_PROBLEM_RETURNED] =
-        {"returned",
-         "deleted on one replica and edited on another, so it is back",
-         "The file stays, with the edit. If it was renamed, move the new lines over before you "
-         "delete it.",
-         false,
-         {{"keep", "Keep the file", "resolve", "--restore"},
-          {"delete", "Delete it everywhere", "resolve", "--accept"}}},
+    [ST_PROBLEM_RETURNED] = {"returned",
+                             "deleted on one replica and edited on another, so it is back",
+                             "The file stays, with the edit.",
+                             false,
+                             {{"keep", "Keep the file", "resolve", "--restore"},
+                              {"delete", "Delete it everywhere", "resolve", "--accept"}}},
     [ST_PROBLEM_VANISHED] = {"vanished",
                              "missing here; delete on all replicas?",
                              "The other replicas keep these files. " ONE_BY_ONE,
@@ -184,12 +182,22 @@ static const struct file_wording offer_wording = {
     {{"merge", "Merge the changes", "track", "--merge"},
      {"keep", "It is right now", "track", NULL}}};
 
+/* ST_PROBLEM_RETURNED has one more cause. */
+static const struct file_wording renamed_wording = {
+    "renamed",
+    "renamed on one replica and edited on another",
+    "Both names stay, and only the old one has the edits. Strata has found the new name by the "
+    "text. If that is wrong, keep the file or delete it yourself.",
+    false,
+    {{"move", "Move the edits to the new name, and remove the old one", "resolve", "--accept"},
+     {"keep", "Keep both names", "resolve", "--restore"}}};
+
 /* Collects the evidence of each item, under "<problem> <subject>". */
 static int collect(void *items, const struct st_problem_file *file)
 {
     const struct file_wording *wording = &wordings[file->problem];
-    const char *subject =
-        wording->by_directory && file->directory != NULL ? file->directory : file->path;
+    bool by_directory = wording->by_directory || file->new_path != NULL;
+    const char *subject = by_directory && file->directory != NULL ? file->directory : file->path;
     char key[2 * STRATA_NAME_SIZE_MAX];
     (void)snprintf(key, sizeof key, "%s %s", wording->name, subject);
 
@@ -207,6 +215,8 @@ static int collect(void *items, const struct st_problem_file *file)
             item = out_json_set(item, "hold", json_string(file->hold));
         if (file->guess != NULL)
             item = out_json_set(item, "guess", json_string(file->guess));
+        if (file->new_path != NULL)
+            item = out_json_set(item, "new_paths", json_array());
         if (file->has_view)
             item = out_json_set(item, "view", json_true());
         if (json_object_set_new(items, key, item) != 0)
@@ -219,8 +229,26 @@ static int collect(void *items, const struct st_problem_file *file)
     if (json_array_size(files) == FILES_NAMED)
         return STRATA_OK;
     (void)json_array_append_new(json_object_get(item, "times_ms"), json_integer(since_ms));
+    if (file->new_path != NULL &&
+        json_array_append_new(json_object_get(item, "new_paths"), json_string(file->new_path)) != 0)
+        return STRATA_NO_MEMORY;
     return json_array_append_new(files, json_string(file->path)) == 0 ? STRATA_OK
                                                                       : STRATA_NO_MEMORY;
+}
+
+/* Replaces the file's item about a deletion. */
+static int collect_renamed(void *items, const struct st_problem_file *file)
+{
+    char key[2 * STRATA_NAME_SIZE_MAX];
+    (void)snprintf(key, sizeof key, "%s %s", wordings[file->problem].name, file->path);
+    (void)json_object_del(items, key);
+    return collect(items, file);
+}
+
+/* NULL: the evidence has no such list, or a shorter one. */
+static const char *path_at(const json_t *evidence, const char *list, size_t index)
+{
+    return json_string_value(json_array_get(json_object_get(evidence, list), index));
 }
 
 static const struct file_wording *wording_of(const json_t *evidence)
@@ -232,6 +260,8 @@ static const struct file_wording *wording_of(const json_t *evidence)
         return &merged_wording;
     if (strcmp(offer_wording.name, out_json_get(evidence, "guess")) == 0)
         return &offer_wording;
+    if (json_object_get(evidence, "new_paths") != NULL)
+        return &renamed_wording;
 
     const struct file_wording *wording = &wordings[ST_PROBLEM_NONE + 1];
     while (wording->name == NULL || strcmp(wording->name, out_json_get(evidence, "problem")) != 0)
@@ -242,6 +272,7 @@ static const struct file_wording *wording_of(const json_t *evidence)
 struct cause_search {
     const char *member; /* of the file's presence */
     struct found_case *item;
+    bool is_rename; /* its answer means more than that to a deletion, so it needs another id */
     bool is_found;
 };
 
@@ -251,7 +282,7 @@ static int note_cause(void *arg, const strata_event *e)
     if (e->kind != STRATA_ADD)
         return search->is_found; /* what is older belongs to an earlier item */
     if (st_text_starts(st_str_of(e->value), search->member)) {
-        case_add_write(search->item, e->time_ms);
+        case_add_write(search->item, e->time_ms + search->is_rename);
         search->is_found = true;
     }
     return 0;
@@ -265,30 +296,41 @@ static int date_if_shared(strata *s, struct found_case *c)
         [ST_PROBLEM_COMBINED] = ST_PRESENCE_COMBINED,
         [ST_PROBLEM_OFFERED] = ST_PRESENCE_OFFERED,
     };
-    struct cause_search search = {.item = c};
+    struct cause_search search = {.item = c,
+                                  .is_rename = wording_of(c->evidence) == &renamed_wording};
     for (size_t i = 0; i < ST_PROBLEM_KINDS; i++)
-        if (wording_of(c->evidence) == &wordings[i])
+        if (members[i] != NULL && out_json_has(c->evidence, "problem", wordings[i].name))
             search.member = members[i];
     if (search.member == NULL)
         return STRATA_OK;
 
     char entity[STRATA_NAME_SIZE_MAX + 1];
-    (void)snprintf(entity, sizeof entity, ST_DOCUMENT_PREFIX "%s", c->subject);
+    (void)snprintf(entity, sizeof entity, ST_DOCUMENT_PREFIX "%s",
+                   path_at(c->evidence, "files", 0));
     return st_recent_history(s, entity, ST_DOCUMENT_PRESENCE, note_cause, &search);
+}
+
+static json_t *title_of(const char *subject, const json_t *evidence)
+{
+    json_int_t count = json_integer_value(json_object_get(evidence, "count"));
+    const char *first = path_at(evidence, "files", 0),
+               *new_path = path_at(evidence, "new_paths", 0);
+    const char *what = wording_of(evidence)->title;
+    if (count > 1)
+        return out_json_line("%lld files of %s: %s", count, subject, what);
+    if (new_path != NULL)
+        return out_json_line("%s -> %s: %s", first, new_path, what);
+    return out_json_line("%s: %s", first, what);
 }
 
 static int add_item(struct case_search *all, const char *subject, json_t *evidence)
 {
-    json_int_t count = json_integer_value(json_object_get(evidence, "count"));
     json_auto_t *times_ms = json_incref(json_object_get(evidence, "times_ms"));
     uint64_t since_ms = (uint64_t)json_integer_value(json_array_get(times_ms, 0));
     (void)json_object_del(evidence, "times_ms");
 
-    const char *first = json_string_value(json_array_get(json_object_get(evidence, "files"), 0));
-    const char *what = wording_of(evidence)->title;
-    json_t *title = count == 1 ? out_json_line("%s: %s", first, what)
-                               : out_json_line("%lld files of %s: %s", count, subject, what);
-    int code = case_add(all, CASE_FILE, NULL, subject, since_ms, title, json_incref(evidence));
+    int code = case_add(all, CASE_FILE, NULL, subject, since_ms, title_of(subject, evidence),
+                        json_incref(evidence));
     if (code == STRATA_OK)
         code = date_if_shared(all->s, case_last(all));
 
@@ -343,6 +385,8 @@ int file_cases_find(struct case_search *all)
 {
     json_auto_t *items = json_object();
     int code = st_problem_file_each(all->s, collect, items);
+    if (code == STRATA_OK && json_object_size(items) > 0)
+        code = st_renamed_file_each(all->s, collect_renamed, items);
     if (code == STRATA_OK)
         code = unreceived_cases_find(all, items);
     if (code == STRATA_OK)
@@ -361,9 +405,13 @@ void case_show_files(strata *s, struct found_case *c)
 {
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
     const json_t *files = json_object_get(c->evidence, "files");
-    for (size_t i = 0; i < json_array_size(files); i++)
-        st_buf_printf(&names, "%s\n",
-                      st_path_as_seen(s, json_string_value(json_array_get(files, i))).text);
+    for (size_t i = 0; i < json_array_size(files); i++) {
+        const char *new_path = path_at(c->evidence, "new_paths", i);
+        st_buf_add_text(&names, st_path_as_seen(s, path_at(c->evidence, "files", i)).text);
+        if (new_path != NULL)
+            st_buf_printf(&names, " -> %s", st_path_as_seen(s, new_path).text);
+        st_buf_add_char(&names, '\n');
+    }
 
     c->failed |= names.failed;
     if (!names.failed && json_array_size(files) > 1)

@@ -14,6 +14,7 @@ library_sources += files(
   'preview.c',
   'problems.c',
   'removal_answer.c',
+  'renames.c',
   'return_answer.c',
   'reverting.c',
   'stranded_work.c',

@@ -14,7 +14,7 @@ static struct st_author saving_author(const struct st_tracked *t)
                               env->wall_ms(env->ctx)};
 }
 
-static struct st_author latest_author(const struct st_tracked *t)
+struct st_author st_tracked_latest_author(const struct st_tracked *t)
 {
     const struct st_run *r = st_document_run(&t->text, t->now.latest.id);
     return (struct st_author){r != NULL ? r->agent : ST_STR(""),
@@ -59,7 +59,7 @@ int st_tracked_rebase(struct st_tracked *t, enum st_base_knowledge knowledge,
         return code;
 
     struct st_merge_side list[] = {
-        {.author = latest_author(t), .text = st_buf_str(&current)},
+        {.author = st_tracked_latest_author(t), .text = st_buf_str(&current)},
         {.author = saving_author(t), .text = st_buf_str(text), .base = st_buf_str(&old)}};
     code = st_tracked_merge_sides(t, list, &t->conflicts, text);
     st_document_release(base);
@@ -78,7 +78,7 @@ static int find_last_writer(struct st_tracked *t, struct st_author *author)
             newest = r;
     }
 
-    *author = latest_author(t);
+    *author = st_tracked_latest_author(t);
     int code = newest != NULL ? st_lib_begin(t->s) : STRATA_OK;
     if (code != STRATA_OK || newest == NULL)
         return code;

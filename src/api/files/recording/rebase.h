@@ -14,6 +14,8 @@ enum st_base_knowledge {
     ST_BASE_EDITED,
 };
 
+struct st_author st_tracked_latest_author(const struct st_tracked *t);
+
 /*
  * If the `base` of a saved `text` is not the current text, makes it the save's parent. Where that is not possible,
  * merges the save with the current text, which becomes the base. The merge starts from `base_text`, unless that is empty.
