@@ -33,14 +33,18 @@ static int later_timestamp(const struct st_merging *m,
                            const struct st_node *const nodes[ST_TEXT_COUNT])
 {
     const struct st_node *old = nodes[ST_BASE];
-    if (old == NULL || old->kind != ST_NODE_MEMBER || !st_is_stamp(old, m->input->rules))
+    const struct st_node *member = old != NULL ? old : nodes[ST_A];
+    if (member->kind != ST_NODE_MEMBER || !st_is_stamp(member, m->input->rules))
+        return ST_BASE;
+    if (old == NULL && m->input->rules < ST_RULES_THIRD)
         return ST_BASE;
 
-    struct st_timestamp times[ST_TEXT_COUNT];
+    struct st_timestamp times[ST_TEXT_COUNT] = {0};
     for (int text = 0; text < ST_TEXT_COUNT; text++)
-        times[text] = st_timestamp_of(nodes[text]->value);
+        if (nodes[text] != NULL)
+            times[text] = st_timestamp_of(nodes[text]->value);
     bool was_never =
-        st_text_is_one_of(nodes[ST_BASE]->value, (const char *const[]){"0", "null", NULL});
+        old == NULL || st_text_is_one_of(old->value, (const char *const[]){"0", "null", NULL});
     if (was_never)
         times[ST_BASE].form = times[ST_A].form;
 

@@ -187,7 +187,7 @@ static const struct {
     [ST_FORMAT_LINES] = {(const char *const[]){NULL}, read_lines},
     [ST_FORMAT_MARKDOWN] = {(const char *const[]){"md", "markdown", "mdx", "txt", NULL},
                             st_read_markdown},
-    [ST_FORMAT_JSON] = {(const char *const[]){"json", NULL}, st_read_json},
+    [ST_FORMAT_JSON] = {(const char *const[]){"json", "canvas", NULL}, st_read_json},
     [ST_FORMAT_JSON_LINES] = {(const char *const[]){"jsonl", "ndjson", NULL}, st_read_json_lines},
     [ST_FORMAT_YAML] = {(const char *const[]){"yaml", "yml", NULL}, st_read_yaml},
     [ST_FORMAT_CSV] = {(const char *const[]){"csv", "tsv", NULL}, st_read_csv},
@@ -200,6 +200,14 @@ enum st_format st_format_of(const char *path)
         if (st_text_is_one_of(st_str_of(dot + 1), formats[i].extensions))
             return (enum st_format)i;
     return ST_FORMAT_LINES;
+}
+
+const char *st_name_for_rules(const char *path, uint64_t rules)
+{
+    const char *dot = strrchr(path, '.');
+    bool is_canvas =
+        dot != NULL && st_text_is_one_of(st_str_of(dot + 1), (const char *const[]){"canvas", NULL});
+    return is_canvas && rules < ST_RULES_THIRD ? "file.unknown" : path;
 }
 
 bool st_format_nests_lines(enum st_format format)

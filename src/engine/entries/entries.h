@@ -19,7 +19,7 @@
 #include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
 
-/* Merges recurse, so a reader makes a leaf of anything deeper. */
+/* Merges recurse, so a reader makes a leaf of anything deeper. JSON has the limit of its scanner instead. */
 #define ST_NODE_DEPTH_MAX 64
 
 enum st_format {
@@ -33,7 +33,7 @@ enum st_format {
 
 /* The rules of reading and merging. Each save records their number, and stored saves must keep their text. So a change
  * that can give another text or conflict for the same texts needs a new number. A lower one means the first rules. */
-enum { ST_RULES_FIRST = 1, ST_RULES_CURRENT = 2 };
+enum { ST_RULES_FIRST = 1, ST_RULES_SECOND, ST_RULES_THIRD, ST_RULES_CURRENT = ST_RULES_THIRD };
 
 /* What a node is known by. */
 enum st_node_kind {
@@ -98,6 +98,8 @@ struct st_entries {
 
 /* By the extension of a file's name. */
 enum st_format st_format_of(const char *path);
+/* The name that tells how these rules merge a file. It is `path`, unless only later rules know its extension. */
+const char *st_name_for_rules(const char *path, uint64_t rules);
 
 /* Whether one line can be below another. If not, there is no need to read a long log to find out. */
 bool st_format_nests_lines(enum st_format format);

@@ -3,7 +3,7 @@
  *
  * Two daily notes begin alike, and go on with entries of one form. Their equal lines are chance, so
  * only the common start is their base. Two copies of one document have long equal parts, which must
- * not appear twice.
+ * not appear twice. Two notes with the same sections have a template as their base.
  */
 #include "engine/entries/merging.h"
 
@@ -79,18 +79,12 @@ static size_t count_lines(const struct st_node *node)
 
 /* Appends the lines of side A that side B has under the same parents. Returns how many of them are
  * behind the common start. */
-static size_t add_equal_lines(struct st_merging *m, const struct st_node *parting,
+static size_t add_equal_lines(const struct st_merging *pair, const struct st_node *parting,
                               struct st_buf *out)
 {
-    struct st_merging sides = {.input = m->input, .format = m->format};
-    sides.trees[ST_BASE] = m->trees[ST_A];
-    sides.trees[ST_B] = m->trees[ST_B];
-    if (st_merging_begin(&sides))
-        st_match(&sides, ST_B, m->trees[ST_A].root, m->trees[ST_B].root);
-
     size_t count = 0;
-    for (const struct st_node *node = first_line(&m->trees[ST_A]); node != NULL && !sides.failed;) {
-        const struct st_node *other = st_fate_of(&sides, ST_BASE, node)->match[ST_B];
+    for (const struct st_node *node = first_line(&pair->trees[ST_BASE]); node != NULL;) {
+        const struct st_node *other = st_fate_of(pair, ST_BASE, node)->match[ST_B];
         if (other == NULL || !st_str_equal(st_node_line(node), st_node_line(other))) {
             node = st_node_behind(node);
             continue;
@@ -101,8 +95,6 @@ static size_t add_equal_lines(struct st_merging *m, const struct st_node *partin
         count += node->index >= parting->index;
         node = st_node_next_line(node);
     }
-    m->failed = m->failed || sides.failed || out->failed;
-    st_arena_reset(&sides.arena);
     return count;
 }
 
@@ -119,20 +111,32 @@ static bool is_overlap(const struct st_merging *m, struct st_str lines)
     return false;
 }
 
-struct st_str st_make_up_base(struct st_merging *m, bool *are_alike)
+/* Two versions of a document also have the same sections. But they go on alike behind a difference, and are
+ * long and filled in. */
+static bool may_be_versions(const struct st_template *template)
 {
-    struct pair parting = find_parting(m);
-    *are_alike = false;
-    if (parting.a == NULL || parting.b == NULL)
-        return common_start(m, parting);
+    bool is_document = template->line_count > ST_CHANCE_COUNT_MAX && !template->has_blank_section;
+    return template->left_out_count > (is_document ? 0 : ST_CHANCE_COUNT_MAX);
+}
 
+static struct st_str base_of_pair(struct st_merging *m, struct st_merging *pair,
+                                  struct pair parting, bool *are_alike)
+{
     ST_AUTO(st_buf_release) struct st_buf equal = st_buf_new();
-    size_t equal_count = add_equal_lines(m, parting.a, &equal);
+    size_t equal_count = add_equal_lines(pair, parting.a, &equal);
+    m->failed = m->failed || equal.failed;
     size_t a_count = count_lines(parting.a), b_count = count_lines(parting.b);
     size_t shorter_count = a_count < b_count ? a_count : b_count;
 
-    /* If one text has all lines of the other, there is nothing to guess. */
     bool is_mostly_equal = 3 * equal_count >= 2 * shorter_count;
+    if (m->input->rules >= ST_RULES_THIRD) {
+        struct st_template template = st_template_of(pair);
+        ST_AUTO(st_buf_release) struct st_buf text = template.text;
+        if (template.is_found && !(is_mostly_equal && may_be_versions(&template)))
+            return st_merging_keep(m, &text);
+    }
+
+    /* If one text has all lines of the other, there is nothing to guess. */
     bool is_certain =
         equal_count >= shorter_count || (is_mostly_equal && is_overlap(m, st_buf_str(&equal)));
     *are_alike = !is_certain && is_mostly_equal;
@@ -140,6 +144,25 @@ struct st_str st_make_up_base(struct st_merging *m, bool *are_alike)
         return common_start(m, parting);
 
     return st_merging_keep(m, &equal);
+}
+
+struct st_str st_make_up_base(struct st_merging *m, bool *are_alike)
+{
+    struct pair parting = find_parting(m);
+    *are_alike = false;
+    if (parting.a == NULL || parting.b == NULL)
+        return common_start(m, parting);
+
+    struct st_merging pair = {.input = m->input, .format = m->format};
+    pair.trees[ST_BASE] = m->trees[ST_A];
+    pair.trees[ST_B] = m->trees[ST_B];
+    if (st_merging_begin(&pair))
+        st_match(&pair, ST_B, m->trees[ST_A].root, m->trees[ST_B].root);
+
+    struct st_str base = pair.failed ? ST_STR("") : base_of_pair(m, &pair, parting, are_alike);
+    m->failed = m->failed || pair.failed;
+    st_arena_reset(&pair.arena);
+    return base;
 }
 
 struct st_str st_with_title_of_other(struct st_merging *m, int side)

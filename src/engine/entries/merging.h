@@ -245,6 +245,19 @@ struct st_str st_make_up_base(struct st_merging *m, bool *are_alike);
  * side's text with that title; empty: it needs none. */
 struct st_str st_with_title_of_other(struct st_merging *m, int side);
 
+/* --- templates.c ------------------------------------------------------------------------------ */
+
+struct st_template {
+    bool is_found;
+    struct st_buf text;     /* release it in any case */
+    size_t line_count;      /* of the text, without headings */
+    size_t left_out_count;  /* equal lines that seem to be parts of the sides' entries */
+    bool has_blank_section; /* in at least one side */
+};
+
+/* The template from which two new notes were begun. `pair` has side A as its base, matched with side B. */
+struct st_template st_template_of(struct st_merging *pair);
+
 /* --- text_merge.c ----------------------------------------------------------------------------- */
 
 /* Moves the content of a buffer into the result's arena, and releases the buffer. */

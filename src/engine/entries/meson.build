@@ -23,6 +23,7 @@ library_sources += files(
   'repeats.c',
   'rivals.c',
   'spots.c',
+  'templates.c',
   'text_ends.c',
   'text_merge.c',
   'tidy.c',

@@ -105,7 +105,8 @@ static void add_leaf(struct st_entries *tree, struct st_node *parent, struct st_
 static void add_value(struct st_entries *tree, struct st_node *parent, struct st_node node,
                       struct st_str value)
 {
-    bool has_room = parent == NULL || parent->depth < ST_NODE_DEPTH_MAX;
+    bool has_room =
+        tree->rules >= ST_RULES_THIRD || parent == NULL || parent->depth < ST_NODE_DEPTH_MAX;
     if (st_node_has_key(&node) && is_container(value) && has_room) {
         add_container(tree, parent, node, value);
         return;
@@ -158,7 +159,7 @@ bool st_read_json_lines(struct st_entries *tree, struct st_str text)
             return false;
 
         struct st_node row = {.head = from_to(line.p, text.p), .name = id_of(value)};
-        if (row.name == 0 && tree->rules >= ST_RULES_CURRENT) {
+        if (row.name == 0 && tree->rules >= ST_RULES_SECOND) {
             row.name = graph_id_of(value);
             row.is_graph_row = row.name != 0;
         }

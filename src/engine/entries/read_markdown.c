@@ -47,7 +47,7 @@ bool st_has_separator(struct st_str text)
 
 /* --- front matter ----------------------------------------------------------------------------- */
 
-static bool begins_with_key(struct st_str text)
+static bool begins_with_word_as_key(struct st_str text)
 {
     struct st_str line;
     if (!st_line_next(&text, &line) || st_text_find(line, ":") == NULL)
@@ -61,19 +61,44 @@ static bool is_front_matter_fence(struct st_str line)
     return st_take_text(&line, "---") && st_line_trim(line).n == 0;
 }
 
+/* A note may also begin with a rule, and have prose up to the next one. So each line that is not indented must
+ * have a key, unless it is a comment or an element of a list. */
+static bool has_only_keys(struct st_str text)
+{
+    bool has_key = false;
+    for (struct st_str line; st_line_next(&text, &line);) {
+        if (line.n == 0 || strchr(" \t#", line.p[0]) != NULL)
+            continue;
+
+        bool is_element = st_text_starts(line, "- ") || st_str_equal(line, ST_STR("-"));
+        bool is_key =
+            !is_element && (st_text_find(line, ": ") != NULL || line.p[line.n - 1] == ':');
+        if (!is_key && !(is_element && has_key))
+            return false;
+        has_key = true;
+    }
+    return has_key;
+}
+
 /* Returns the lines between the two "---", and takes the whole block off. Empty: there is none. */
-static struct st_str take_front_matter(struct st_str *text)
+static struct st_str take_front_matter(struct st_str *text, uint64_t rules)
 {
     struct st_str rest = *text, line;
-    if (!st_line_next(&rest, &line) || !is_front_matter_fence(line) || !begins_with_key(rest))
+    if (!st_line_next(&rest, &line) || !is_front_matter_fence(line))
         return ST_STR("");
 
     const char *start = rest.p;
     while (st_line_next(&rest, &line)) {
         if (!is_front_matter_fence(line))
             continue;
+
+        struct st_str yaml = {start, (size_t)(line.p - start)};
+        bool has_keys =
+            begins_with_word_as_key(yaml) || (rules >= ST_RULES_THIRD && has_only_keys(yaml));
+        if (!has_keys)
+            break;
         *text = rest;
-        return (struct st_str){start, (size_t)(line.p - start)};
+        return yaml;
     }
     return ST_STR("");
 }
@@ -82,7 +107,7 @@ static struct st_str take_front_matter(struct st_str *text)
 static void read_front_matter(struct markdown_reader *r)
 {
     const char *start = r->rest.p;
-    struct st_str yaml = take_front_matter(&r->rest);
+    struct st_str yaml = take_front_matter(&r->rest, r->tree->rules);
     if (yaml.n == 0)
         return;
 
@@ -192,7 +217,7 @@ static struct st_node node_of(struct markdown_reader *r, struct st_str piece, st
     node.head = (struct st_str){piece.p, (size_t)(r->rest.p - piece.p)};
     node.is_frame = node.rank < ST_RANK_LINE || md.kind == ST_MD_HEAD;
     bool is_in_table = md.kind == ST_MD_HEAD || md.kind == ST_MD_ROW;
-    if (is_in_table && r->tree->rules >= ST_RULES_CURRENT)
+    if (is_in_table && r->tree->rules >= ST_RULES_SECOND)
         node.head_hash = hash_of_cells(piece, node.rank);
     else
         name_node(&node, piece);

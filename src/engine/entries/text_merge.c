@@ -334,7 +334,7 @@ struct st_merged st_text_merge(const struct st_merge_input *input)
     const struct st_str *texts = input->texts;
     bool are_equal = st_str_equal(texts[ST_A], texts[ST_B]);
     bool may_repeat = input->are_independent && input->unit == ST_MERGE_ENTRIES;
-    ST_ASSERT(!input->are_independent || input->rules >= ST_RULES_CURRENT);
+    ST_ASSERT(!input->are_independent || input->rules >= ST_RULES_SECOND);
     if (st_str_equal(texts[ST_A], texts[ST_BASE]) || (are_equal && !may_repeat))
         return (struct st_merged){.text = texts[ST_B]};
     if (st_str_equal(texts[ST_B], texts[ST_BASE]))

@@ -10,7 +10,7 @@
 #include "engine/entries/entries.h"
 
 /* Cached merges have this number. Raise it in a release that can give another result for the same saves. */
-#define ST_MERGE_CACHE 4
+#define ST_MERGE_CACHE 5
 
 /* The pointer of a conflict in JSON becomes part of the name of an attribute. Bytes. */
 #define ST_JSON_POINTER_SIZE_MAX 200

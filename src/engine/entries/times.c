@@ -91,7 +91,7 @@ static bool has_word(struct st_str key, const char *const *words)
 
 bool st_is_stamp(const struct st_node *member, uint64_t rules)
 {
-    if (rules < ST_RULES_CURRENT)
+    if (rules < ST_RULES_SECOND)
         return true;
 
     struct st_str key = st_text_trim(member->key, "\"'");

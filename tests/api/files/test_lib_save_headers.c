@@ -83,14 +83,14 @@ static void test_other_merge_rules_are_reported(void **state)
     assert_true(doctor_says("box merges by other rules"));
 }
 
-/* Appends an equal line, as a replica does that has the rules of this number. */
-static void append_by_rules(const char *replica, uint64_t rules)
+/* Saves a text, as a replica does that has the rules of this number. */
+static void save_by_rules(const char *replica, const char *path, const char *text, uint64_t rules)
 {
     strata *s = world_open(replica, "ann");
     ok(s, st_files_begin(s));
-    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, "n.md");
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
     ok(s, st_tracked_read(&t));
-    st_tracked_collect_text(&t, ST_STR("- one\n- two\n"));
+    st_tracked_collect_text(&t, st_str_of(text));
     t.origin = ST_SAVE_TYPED;
     ok(s, st_tracked_complete_ops(&t));
     t.save.rules = rules;
@@ -100,8 +100,8 @@ static void append_by_rules(const char *replica, uint64_t rules)
 
 static void equal_lines_merge_as(uint64_t rules_of_box, const char *expected)
 {
-    append_by_rules("box", rules_of_box);
-    append_by_rules("pi", ST_RULES_CURRENT);
+    save_by_rules("box", "n.md", "- one\n- two\n", rules_of_box);
+    save_by_rules("pi", "n.md", "- one\n- two\n", ST_RULES_CURRENT);
     world_merge("pi", "box");
     files_update_by("pi");
 
@@ -120,6 +120,40 @@ static void test_a_stored_save_keeps_its_rules(void **state)
 {
     (void)state;
     equal_lines_merge_as(ST_RULES_FIRST, "- one\n- two\n");
+}
+
+static void test_the_second_rules_still_count_equal_lines_twice(void **state)
+{
+    (void)state;
+    equal_lines_merge_as(ST_RULES_SECOND, "- one\n- two\n- two\n");
+}
+
+static void merged_canvas_has(uint64_t rules_of_box, const char *expected)
+{
+    save_by_rules("box", "b.canvas", "{\"a\":0,\"b\":0}\n", rules_of_box);
+    world_merge("pi", "box");
+    save_by_rules("box", "b.canvas", "{\"a\":1,\"b\":0}\n", rules_of_box);
+    save_by_rules("pi", "b.canvas", "{\"a\":0,\"b\":1}\n", ST_RULES_CURRENT);
+    world_merge("pi", "box");
+
+    strata *s = world_open("pi", "ann");
+    ok(s, strata_track(s, "b.canvas"));
+    strata_close(s);
+    char *text = file_get(world_path("pi/b.canvas"));
+    assert_non_null(strstr(text, expected));
+    free(text);
+}
+
+static void test_a_canvas_is_json(void **state)
+{
+    (void)state;
+    merged_canvas_has(ST_RULES_CURRENT, "{\"a\":1,\"b\":1}\n");
+}
+
+static void test_a_stored_canvas_stays_merged_by_lines(void **state)
+{
+    (void)state;
+    merged_canvas_has(ST_RULES_SECOND, "{\"a\":1,\"b\":0}\n");
 }
 
 static int count_event(void *count, const strata_event *e)
@@ -153,6 +187,9 @@ int main(void)
         TEST(test_other_merge_rules_are_reported),
         TEST(test_new_saves_merge_by_the_current_rules),
         TEST(test_a_stored_save_keeps_its_rules),
+        TEST(test_the_second_rules_still_count_equal_lines_twice),
+        TEST(test_a_canvas_is_json),
+        TEST(test_a_stored_canvas_stays_merged_by_lines),
         TEST(test_each_page_of_events_has_one),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -71,10 +71,12 @@ static void check_rows(struct st_merge_input how, const struct row *rows, size_t
 
 #define CHECK_WITH(rows, ...)                                                                      \
     check_rows((struct st_merge_input){__VA_ARGS__}, rows, sizeof(rows) / sizeof *(rows))
-/* Stored saves keep their text, so the first rules stay. */
+/* Stored saves keep their text, so the earlier rules stay. */
 #define CHECK_FIRST(format, rows)   CHECK_WITH(rows, format, .rules = ST_RULES_FIRST)
+#define CHECK_SECOND(format, rows)  CHECK_WITH(rows, format, .rules = ST_RULES_SECOND)
 #define CHECK_CURRENT(format, rows) CHECK_WITH(rows, format, .rules = ST_RULES_CURRENT)
-#define CHECK_ROWS(format, rows)    (CHECK_FIRST(format, rows), CHECK_CURRENT(format, rows))
+#define CHECK_EARLIER(format, rows) (CHECK_FIRST(format, rows), CHECK_SECOND(format, rows))
+#define CHECK_ROWS(format, rows)    (CHECK_EARLIER(format, rows), CHECK_CURRENT(format, rows))
 #define CHECK_INDEPENDENT(format, rows)                                                            \
     CHECK_WITH(rows, format, .rules = ST_RULES_CURRENT, .are_independent = true)
 
@@ -243,6 +245,50 @@ static void test_first_texts(void **state)
     CHECK_ROWS(ST_FORMAT_MARKDOWN, rows);
 }
 
+static void test_notes_from_one_template(void **state)
+{
+    (void)state;
+    static const struct row rows[] = {
+        {"", "# D||## T||- a||## N||## R||How?", "# D||## T||## N||- b||## R||How?",
+         "# D||## T||- a||## N||- b||## R||How?", ""},
+        {"", "## T|- a|## N|- c", "## T|- b|## N|- d", "## T|- a|- b|## N|- c|- d", ""},
+        {"", "# X|a|# Y|b|# Z|c", "# X|d|# Y|e|# Z|f", "# X|a|d|# Y|b|e|# Z|c|f", ""},
+        {"", "## D|### T|- a|### N", "## D|### T|### N|- b", "## D|### T|- a|### N|- b", ""},
+        {"", "## T|## A|a|## N", "## T|- b|## B|b|## N", "## T|- b|## B|b|## A|a|## N", ""},
+        {"", "---|k: a|---|## T|- a|## N", "---|k: a|---|## T|## N|- b",
+         "---|k: a|---|## T|- a|## N|- b", ""},
+        /* What the template has in a section appears once. */
+        {"", "## T|Why?||- a|## N", "## T|Why?||- b|## N", "## T|Why?||- a||- b|## N", ""},
+        {"", "## T|- a||```q|x|```|## N", "## T|- b||```q|x|```|## N",
+         "## T|- a||- b||```q|x|```|## N", ""},
+        {"", "# D|## T|## N|a||---|up", "# D|## T|## N|b||---|up", "# D|## T|## N|a|b||---|up", ""},
+        {"", "## H|- [x] run|- [ ] read|## N|a", "## H|- [ ] run|- [x] read|## N",
+         "## H|- [x] run|- [x] read|## N|a", ""},
+        {"", "## H|- a|- [ ] run|## N", "## H|- b|- [x] run|## N", "## H|- a|- b|- [x] run|## N",
+         ""},
+        {"", "## H|Mood: ok|Sleep:|## N|- ", "## H|Mood:|Sleep: 7|## N|- b",
+         "## H|Mood: ok|Sleep: 7|## N|- b", ""},
+        {"", "## H|" TEN "|## T|- a|## N", "## H|" TEN "|## T|- b|## N|- c",
+         "## H|" TEN "|## T|- a|- b|## N|- c", ""},
+        {"", "## T|- 1|## N", "## T|- 10|## N", "## T|- 1|- 10|## N", ""},
+        /* Entries stay whole, with their equal lines. */
+        {"", "## T|## N|- a|- ok", "## T|## N|- b|- ok", "## T|## N|- a|- ok|- b|- ok", ""},
+        {"", "## T|- c|## N|- a|- ok|## R|How?", "## T|- d|## N|- b|- ok|## R|How?",
+         "## T|- c|- d|## N|- a|- ok|- b|- ok|## R|How?", ""},
+        {"", "## T|## N||Ida|keys", "## T|## N||Ida|loan", "## T|## N||Ida|keys||Ida|loan", ""},
+        {"", "## T|## N|- mail|  - 3", "## T|## N|- mail|  - 5",
+         "## T|## N|- mail|  - 3|- mail|  - 5", ""},
+        {"", "## T|## N|### M|a|ok", "## T|## N|### M|b|ok", "## T|## N|### M|a|ok|### M|b|ok", ""},
+        /* Two versions of a document have no template. */
+        {"", "## A|a|## B|x|" TEN, "## A|a|## B|y|" TEN, "## A|a|## B|x|y|" TEN, "file"},
+    };
+    static const struct row stored[] = {
+        {"", "## T|- a|## N|- c", "## T|- b|## N|- d", "## T|- a|## N|- c|## T|- b|## N|- d", ""},
+    };
+    CHECK_CURRENT(ST_FORMAT_MARKDOWN, rows);
+    CHECK_EARLIER(ST_FORMAT_MARKDOWN, stored);
+}
+
 static void test_two_drafts_of_one_text(void **state)
 {
     (void)state;
@@ -273,6 +319,68 @@ static void test_front_matter(void **state)
         {"", "---|a: 1|---|# D|- a", "---|b: 1|---|# D|- b", "---|a: 1|b: 1|---|# D|- a|- b", ""},
     };
     CHECK_ROWS(ST_FORMAT_MARKDOWN, rows);
+}
+
+#define AT(hour) "2026-05-04 " hour ":00"
+
+static void test_front_matter_may_have_any_keys(void **state)
+{
+    (void)state;
+    static const struct row rows[] = {
+        {"---|date modified: " AT("08") "|---|a", "---|date modified: " AT("11") "|---|a|b",
+         "---|date modified: " AT("10") "|---|a|c", "---|date modified: " AT("11") "|---|a|b|c",
+         ""},
+        {"---|my k: 0|---", "---|my k: 1|---", "---|my k: 2|---", "---|my k: 2|---",
+         "<my k: 1 / my k: 2>"},
+        {"---||# why|'a b': 0|---", "---||# why|'a b': 1|---", "---||# why|'a b': 2|---",
+         "---||# why|'a b': 2|---", "<'a b': 1 / 'a b': 2>"},
+        {"x", "---|my tags:|- a|---|x", "---|my tags:|- a|due on: 1|---|x",
+         "---|my tags:|- a|due on: 1|---|x", ""},
+        {"", "---|created: " AT("09") "|---|a", "---|created: " AT("08") "|---|b",
+         "---|created: " AT("09") "|---|a|b", ""},
+        /* Prose between two rules is none. */
+        {"---|Ida said: no|a||b|---|c", "---|Ida said: no|x||b|---|c",
+         "---|Ida said: no|a||y|---|c", "---|Ida said: no|x||y|---|c", ""},
+    };
+    static const struct row stored[] = {
+        {"---|my k: 0|---", "---|my k: 1|---", "---|my k: 2|---", "---|my k: 1|---|my k: 2|---",
+         "<my k: 1 / my k: 2>"},
+        {"", "---|created: " AT("09") "|---", "---|created: " AT("08") "|---",
+         "---|created: " AT("08") "|---", "<created: " AT("09") " / created: " AT("08") ">"},
+    };
+    CHECK_CURRENT(ST_FORMAT_MARKDOWN, rows);
+    CHECK_EARLIER(ST_FORMAT_MARKDOWN, stored);
+}
+
+/* Whether changes of two keys merge in an object that lies so many levels deep. */
+static bool merges_at_depth(size_t depth, uint64_t rules)
+{
+    const char *const members[] = {"\"a\":0,\"b\":0", "\"a\":1,\"b\":0", "\"a\":0,\"b\":1",
+                                   "\"a\":1,\"b\":1"};
+    ST_AUTO(st_arena_reset) struct st_arena arena = {0};
+    struct st_str texts[4];
+    for (size_t i = 0; i < 4; i++) {
+        ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+        for (size_t level = 1; level < depth; level++)
+            st_buf_add_text(&text, "{\"k\":");
+        st_buf_printf(&text, "{%s", members[i]);
+        for (size_t level = 0; level < depth; level++)
+            st_buf_add_char(&text, '}');
+        texts[i] = table_text(&arena, st_buf_text(&text));
+    }
+
+    struct st_merge_input input = {ST_FORMAT_JSON, .texts = {texts[0], texts[1], texts[2]},
+                                   .rules = rules};
+    ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
+    return merged.conflict_count == 0 && st_str_equal(merged.text, texts[3]);
+}
+
+static void test_json_merges_to_the_depth_of_the_manual(void **state)
+{
+    (void)state;
+    assert_true(merges_at_depth(128, ST_RULES_CURRENT));
+    assert_true(merges_at_depth(60, ST_RULES_SECOND));
+    assert_false(merges_at_depth(70, ST_RULES_SECOND));
 }
 
 static void test_json(void **state)
@@ -709,8 +817,11 @@ int main(void)
         cmocka_unit_test(test_changes_of_one_entry),
         cmocka_unit_test(test_a_move_is_a_change),
         cmocka_unit_test(test_first_texts),
+        cmocka_unit_test(test_notes_from_one_template),
         cmocka_unit_test(test_two_drafts_of_one_text),
         cmocka_unit_test(test_front_matter),
+        cmocka_unit_test(test_front_matter_may_have_any_keys),
+        cmocka_unit_test(test_json_merges_to_the_depth_of_the_manual),
         cmocka_unit_test(test_json),
         cmocka_unit_test(test_timestamps),
         cmocka_unit_test(test_only_a_stamp_takes_the_later_time),

@@ -89,7 +89,8 @@ static struct st_str own_answer(struct answering *x, struct st_str text)
 
 static bool is_valid(enum st_format format, struct st_str text)
 {
-    ST_AUTO(st_entries_release) struct st_entries tree = st_entries_read(format, text);
+    ST_AUTO(st_entries_release)
+    struct st_entries tree = st_entries_read_changed(format, ST_RULES_CURRENT, text, NULL);
     bool has_key_twice =
         tree.has_duplicates && (format == ST_FORMAT_YAML || format == ST_FORMAT_MARKDOWN);
     return tree.is_valid && !has_key_twice;

@@ -114,7 +114,8 @@ static struct st_str find_merged_text(struct st_saves *h, const struct st_save *
                                       struct st_save_list others, struct st_save_set common,
                                       struct st_str base)
 {
-    struct st_merge_input input = {.format = st_format_of(h->t->entity), .texts = {base}};
+    struct st_merge_input input = st_saves_merge_input(h);
+    input.texts[ST_BASE] = base;
     input.texts[ST_A] = st_saves_lines(h, st_saves_ancestry(h, pulled->age));
     for (size_t i = others.count, tried = 0; i-- > 0 && tried < MERGED_SAVES_TRIED_MAX;) {
         if (st_save_is_later(others.list[i], pulled) || others.list[i]->header.imported != 0)
@@ -322,7 +323,7 @@ struct st_str st_base_with_carried_lines(struct st_saves *h, const struct st_sav
         return base;
 
     /* The carried lines have their places among the CRDT's lines, but the base may be a merge of those. */
-    struct st_merge_input input = {.format = st_format_of(h->t->entity)};
+    struct st_merge_input input = st_saves_merge_input(h);
     input.texts[ST_A] = base;
     input.texts[ST_B] = st_saves_shown_text(h);
     input.texts[ST_BASE] = st_saves_lines(h, common);

@@ -12,6 +12,8 @@
 #include "api/files/versions/save_texts.h"
 #include "base/os/trace.h"
 
+#include <sys/param.h>
+
 /* The base of a merge may itself be a merge that no author has started from. This limit keeps the cost constant if
  * that goes on for ever. Below it, the latest head stands for all. Both sides of the next level agree on what
  * the others had changed, so the error fades from level to level. */
@@ -171,7 +173,10 @@ static const struct st_save *find_undone(struct st_saves *h, const struct st_sav
 static struct st_str with_change(struct st_saves *h, struct st_str base, struct st_str from,
                                  struct st_str to)
 {
-    struct st_merge_input input = {.format = st_format_of(h->t->entity), .texts = {from, to, base}};
+    struct st_merge_input input = st_saves_merge_input(h);
+    input.texts[ST_BASE] = from;
+    input.texts[ST_A] = to;
+    input.texts[ST_B] = base;
     struct st_buf with_common = st_buf_new();
     st_base_with_common_entries(&input, &with_common);
     input.texts[ST_BASE] = st_saves_keep(h, &with_common);
@@ -299,10 +304,10 @@ static void set_base(struct st_saves *h, const struct st_save_set sides[2], bool
 /* Replicas learn of a new format at different times, and must still agree. So only the heads choose the rules. */
 static uint64_t rules_of(struct st_save_list heads)
 {
+    uint64_t rules = ST_RULES_CURRENT;
     for (size_t i = 0; i < heads.count; i++)
-        if (heads.list[i]->header.rules < ST_RULES_CURRENT)
-            return ST_RULES_FIRST;
-    return ST_RULES_CURRENT;
+        rules = MIN(rules, heads.list[i]->header.rules);
+    return MAX(rules, ST_RULES_FIRST);
 }
 
 static struct st_merge_sides sides_of(struct st_saves *h, struct st_save_set set,
@@ -313,6 +318,12 @@ static struct st_merge_sides sides_of(struct st_saves *h, struct st_save_set set
     sides.list = st_arena_take(&h->arena, heads.count * sizeof *sides.list);
     st_saves_check(h, sides.list != NULL ? ST_OK : ST_NO_MEMORY);
 
+    /* The lines of all sides together are the longest text, and st_saves_keep() lets the others share its bytes. */
+    if (heads.count > 1)
+        (void)st_saves_lines(h, set);
+
+    uint64_t outer_rules = h->rules;
+    h->rules = sides.rules;
     struct st_save_set earlier = ST_NO_SAVES;
     for (size_t i = 0; sides.list != NULL && i < heads.count; i++) {
         struct st_save_set own = st_saves_common(h, set, st_saves_ancestry(h, heads.list[i]->age));
@@ -323,7 +334,7 @@ static struct st_merge_sides sides_of(struct st_saves *h, struct st_save_set set
         if (i > 0) {
             const struct st_save_set pair[] = {earlier, own};
             side->is_independent =
-                sides.rules == ST_RULES_CURRENT && st_sides_are_independent(h, pair);
+                sides.rules >= ST_RULES_SECOND && st_sides_are_independent(h, pair);
             set_base(h, pair, st_sides_are_prose(&sides), depth, side);
 
             /* Across a reset, the CRDT's lines depend on the order of arrival. */
@@ -333,6 +344,7 @@ static struct st_merge_sides sides_of(struct st_saves *h, struct st_save_set set
         }
         earlier = both;
     }
+    h->rules = outer_rules;
     return sides;
 }
 

@@ -38,20 +38,22 @@ static void add_conflicts(const struct st_merge_sides *sides, size_t index,
 struct st_buf st_sides_merge(struct st_merge_sides *sides, struct st_conflicts *conflicts)
 {
     struct st_buf text = st_buf_new();
-    st_buf_add_str(&text, sides->list[0].text);
+    const char *name = st_name_for_rules(sides->path, sides->rules);
+    struct st_str earlier = sides->list[0].text; /* the merge of the sides before `i` */
+    if (sides->count == 1)
+        st_buf_add_str(&text, earlier);
     for (size_t i = 1; !text.failed && i < sides->count; i++) {
         const struct st_merge_side *side = &sides->list[i];
         struct st_merge_input input = {
-            .format = st_format_of(sides->path),
-            .texts = {side->base, st_buf_str(&text), side->text},
+            .format = st_format_of(name),
+            .texts = {side->base, earlier, side->text},
             .saved_ms = {0, sides->list[i - 1].author.time_ms, side->author.time_ms},
             .proposal = side->proposal,
             .rules = sides->rules,
             .are_independent = side->is_independent};
-        bool has_left_proposal =
-            i > 1 && !st_str_equal(st_buf_str(&text), sides->list[i - 1].proposal);
+        bool has_left_proposal = i > 1 && !st_str_equal(earlier, sides->list[i - 1].proposal);
         input.is_order_merged = side->is_order_merged || has_left_proposal;
-        enum st_merge_unit unit = st_stored_merge_unit(sides->path, sides->is_whole, input.texts);
+        enum st_merge_unit unit = st_stored_merge_unit(name, sides->is_whole, input.texts);
         input.unit = side->lacks_base ? ST_MERGE_WHOLE : unit;
         ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
         sides->have_conflict |= merged.conflict_count > 0;
@@ -62,14 +64,16 @@ struct st_buf st_sides_merge(struct st_merge_sides *sides, struct st_conflicts *
         st_buf_add_str(&next, merged.text);
         next.failed = next.failed || merged.failed;
         if (conflicts != NULL && !next.failed) {
+            conflicts->format = input.format;
             conflicts->unit = unit;
             conflicts->rules = sides->rules;
-            st_conflicts_follow_merge(conflicts, st_buf_str(&text), side->author, &next);
+            st_conflicts_follow_merge(conflicts, earlier, side->author, &next);
             st_conflicts_follow_merge(conflicts, side->text, sides->list[i - 1].author, &next);
             add_conflicts(sides, i, &merged, conflicts);
         }
         st_buf_release(&text);
         text = next;
+        earlier = st_buf_str(&text);
     }
     return text;
 }
@@ -87,9 +91,10 @@ int st_tracked_merge_sides(struct st_tracked *t, struct st_merge_side list[2],
 
 bool st_sides_are_prose(const struct st_merge_sides *sides)
 {
-    enum st_format format = st_format_of(sides->path);
+    const char *name = st_name_for_rules(sides->path, sides->rules);
+    enum st_format format = st_format_of(name);
     for (size_t i = 0; i < sides->count; i++)
-        if (st_stored_is_code(sides->path, sides->is_whole, sides->list[i].text))
+        if (st_stored_is_code(name, sides->is_whole, sides->list[i].text))
             return false;
     return format != ST_FORMAT_JSON && format != ST_FORMAT_YAML;
 }

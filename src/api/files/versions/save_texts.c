@@ -144,6 +144,14 @@ struct st_str st_saves_starting_text(struct st_saves *h, size_t age)
     return st_saves_keep(h, &text);
 }
 
+/* The second rules find their bases by the first. */
+struct st_merge_input st_saves_merge_input(const struct st_saves *h)
+{
+    uint64_t rules = h->rules >= ST_RULES_THIRD ? h->rules : ST_RULES_FIRST;
+    return (struct st_merge_input){.format = st_format_of(st_name_for_rules(h->t->entity, rules)),
+                                   .rules = rules};
+}
+
 struct st_str st_saves_merge_texts(struct st_saves *h, const struct st_merge_input *input)
 {
     ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(input);

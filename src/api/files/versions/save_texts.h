@@ -18,6 +18,8 @@ struct st_buf st_saves_text_of(struct st_saves *h, size_t age);
 struct st_str st_saves_starting_text(struct st_saves *h, size_t age);
 /* The same, but the caller releases it. */
 struct st_buf st_saves_starting_text_of(struct st_saves *h, size_t age);
+/* The format and the rules for a merge that helps to find a base. */
+struct st_merge_input st_saves_merge_input(const struct st_saves *h);
 /* The text of st_text_merge(). */
 struct st_str st_saves_merge_texts(struct st_saves *h, const struct st_merge_input *input);
 /* Whether a save that `set` has and `other` lacks had this text. */

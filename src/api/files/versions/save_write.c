@@ -78,7 +78,7 @@ enum st_code st_tracked_frame_save(struct st_tracked *t)
     if (!has_own_edits)
         header->checksum = checksum_of_shown_text(t);
 
-    if (header->rules >= ST_RULES_CURRENT)
+    if (header->rules >= ST_RULES_SECOND)
         header->flags |= t->origin;
     if (t->merge.is_full)
         header->flags |= ST_SAVE_FULL;

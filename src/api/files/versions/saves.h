@@ -74,7 +74,9 @@ struct st_saves {
     struct st_resets resets;
     struct st_document lines;     /* shows the set that was last asked for */
     struct st_merged_set *merged; /* see heads_merge.c */
+    uint64_t rules;               /* of the merge whose base is being sought; else 0 */
     bool lacks_base;              /* the last st_saves_merge() needed a dropped text */
+    struct st_str longest;        /* of the kept texts */
     struct st_arena arena;
     struct st_save nothing; /* stands in for a save after an error */
     enum st_code code;

@@ -223,7 +223,8 @@ size_t st_stored_zero_count(struct st_str text)
 bool st_stored_is_code(const char *path, bool is_whole, struct st_str text)
 {
     bool is_script = st_text_starts(text, "#!") && !st_name_is_prose(path);
-    return st_name_is_code(path, is_whole) || is_script || st_text_starts(text, ST_POINTER_START);
+    bool has_name_of_code = st_name_is_code(path, is_whole) && !st_name_is_json(path);
+    return has_name_of_code || is_script || st_text_starts(text, ST_POINTER_START);
 }
 
 enum st_merge_unit st_stored_merge_unit(const char *path, bool is_whole,

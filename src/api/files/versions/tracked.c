@@ -35,8 +35,7 @@ struct st_tracked st_tracked_begin_reading(strata *s, struct st_str entity)
 
 uint64_t st_tracked_rules(const struct st_tracked *t)
 {
-    (void)t;
-    return ST_RULES_CURRENT;
+    return st_format_is_current(t->s) ? ST_RULES_CURRENT : ST_RULES_SECOND;
 }
 
 const char *st_tracked_name(const struct st_tracked *t)

@@ -182,11 +182,12 @@ static uint64_t first_removal(const struct st_document *d, struct st_str cuts)
  * removal, and whoever begins the text anew has missed it all. Returns the first such edit. */
 static uint64_t first_missed(struct st_saves *h, const struct st_save *save)
 {
-    bool is_json = st_tracked_is_json(h->t);
+    bool had_its_type = st_name_for_rules(h->t->entity, ST_RULES_FIRST) == h->t->entity;
+    bool is_json = had_its_type && st_tracked_is_json(h->t);
     if (save->is_repair || save->edits_before == 0 || !(is_json || is_archived(save)))
         return UINT64_MAX;
 
-    bool cuts_tell = st_tracked_is_data(h->t);
+    bool cuts_tell = had_its_type ? st_tracked_is_data(h->t) : st_tracked_is_whole(h->t);
     uint64_t first = UINT64_MAX;
     for (const struct st_save_edit *edit = save->list; edit < save->list + save->count; edit++) {
         bool may_be_root = edit->adds_run && save->adds_found;

@@ -57,7 +57,7 @@ bool st_older_merge_is_recorded(struct st_saves *h, struct st_save_list heads)
 
 static bool is_broken_data(struct st_saves *h, struct st_str text)
 {
-    enum st_format format = st_format_of(h->t->entity);
+    enum st_format format = st_format_of(st_name_for_rules(h->t->entity, ST_RULES_FIRST));
     if (format != ST_FORMAT_JSON && format != ST_FORMAT_YAML)
         return false;
 
@@ -88,8 +88,8 @@ bool st_older_lines_stand(struct st_saves *h, struct st_save_set set, struct st_
 static bool differs_only_in_order(const struct st_older_merge *ours, struct st_str text)
 {
     const struct st_merge_sides *sides = ours->sides;
-    if (!st_sides_are_prose(sides) ||
-        !st_differ_only_in_order(st_format_of(sides->path), text, ours->text))
+    enum st_format format = st_format_of(st_name_for_rules(sides->path, sides->rules));
+    if (!st_sides_are_prose(sides) || !st_differ_only_in_order(format, text, ours->text))
         return false;
 
     for (size_t i = 0; sides->have_conflict && i < sides->count; i++)
