@@ -58,6 +58,19 @@ static void match_blanks(struct st_merging *pair, const struct st_node *parent)
 
 /* --- what is of the template ------------------------------------------------------------------ */
 
+/* Whether a side has something below this node that the other lacks. */
+static bool has_own_lines(const struct st_merging *pair, int text, const struct st_node *parent)
+{
+    for (const struct st_node *node = parent->first; node != NULL; node = node->next) {
+        const struct st_node *twin = twin_of(pair, text, node);
+        if (twin == NULL || (twin->name != node->name && is_filled_in(twin, node)))
+            return true;
+        if (has_own_lines(pair, text, node))
+            return true;
+    }
+    return false;
+}
+
 /* Whether the headings that both sides have below `parent` are sections, and not the heads of two entries. */
 static bool has_sections(const struct st_merging *pair, const struct st_node *parent)
 {
@@ -67,20 +80,13 @@ static bool has_sections(const struct st_merging *pair, const struct st_node *pa
         const struct st_node *b = twin_of(pair, ST_BASE, a);
         if (a->kind != ST_NODE_HEADING || b == NULL)
             continue;
-        if (a->first == NULL || b->first == NULL || a->hash == b->hash || has_sections(pair, a))
+        bool both_have_written = has_own_lines(pair, ST_BASE, a) && has_own_lines(pair, ST_B, b);
+        if (!both_have_written || has_sections(pair, a))
             return true;
         has_list = has_list || a->last->is_listed || b->last->is_listed;
         count++;
     }
     return count >= (has_list ? 2 : PROSE_SECTIONS_MIN);
-}
-
-static bool has_own_child(const struct st_merging *pair, int text, const struct st_node *parent)
-{
-    for (const struct st_node *node = parent->first; node != NULL; node = node->next)
-        if (twin_of(pair, text, node) == NULL)
-            return true;
-    return false;
 }
 
 /* The index at which a side's entries begin below a parent. A paragraph or item that it has written in is an entry. */
@@ -89,7 +95,7 @@ static uint32_t start_of_entries(const struct st_merging *pair, int text,
 {
     for (const struct st_node *node = parent->first; node != NULL; node = node->next) {
         bool is_own = twin_of(pair, text, node) == NULL && !st_node_has_key(node);
-        if (!is_own && (node->is_frame || !has_own_child(pair, text, node)))
+        if (!is_own && (node->is_frame || !has_own_lines(pair, text, node)))
             continue;
         while (node->continues)
             node = node->previous;
@@ -124,7 +130,6 @@ static void add_children(const struct st_merging *pair, const struct st_node *pa
 {
     uint32_t a_start = start_of_entries(pair, ST_BASE, parent);
     uint32_t b_start = start_of_entries(pair, ST_B, twin_of(pair, ST_BASE, parent));
-    bool are_sections = has_sections(pair, parent);
     bool follows_entries =
         false; /* the previous line is of the template, although it lies behind their start */
     for (const struct st_node *a = parent->first; a != NULL; a = a->next) {
@@ -135,7 +140,7 @@ static void add_children(const struct st_merging *pair, const struct st_node *pa
 
         bool is_heading = a->kind == ST_NODE_HEADING;
         bool is_in_entries = a->index >= a_start && b->index >= b_start && !follows_entries;
-        if (is_heading ? !are_sections : is_in_entries) {
+        if (is_in_entries && !is_heading) {
             out->left_out_count++;
             continue;
         }
@@ -152,10 +157,9 @@ static void add_children(const struct st_merging *pair, const struct st_node *pa
 struct st_template st_template_of(struct st_merging *pair)
 {
     const struct st_node *root = pair->trees[ST_BASE].root;
+    match_blanks(pair, root);
     struct st_template template = {.is_found = has_sections(pair, root), .text = st_buf_new()};
-    if (template.is_found) {
-        match_blanks(pair, root);
+    if (template.is_found)
         add_children(pair, root, &template);
-    }
     return template;
 }

@@ -257,6 +257,9 @@ static void test_notes_from_one_template(void **state)
         {"", "## T|## A|a|## N", "## T|- b|## B|b|## N", "## T|- b|## B|b|## A|a|## N", ""},
         {"", "---|k: a|---|## T|- a|## N", "---|k: a|---|## T|## N|- b",
          "---|k: a|---|## T|- a|## N|- b", ""},
+        {"", "# D|### Q|#### L|- a|# N|- ", "# D|### Q|#### L|- |# N|- b",
+         "# D|### Q|#### L|- a|# N|- b", ""},
+        {"", "## T|## N|### M|- a", "## T|## N|### M|- b", "## T|## N|### M|- a|- b", ""},
         /* What the template has in a section appears once. */
         {"", "## T|Why?||- a|## N", "## T|Why?||- b|## N", "## T|Why?||- a||- b|## N", ""},
         {"", "## T|- a||```q|x|```|## N", "## T|- b||```q|x|```|## N",
@@ -278,7 +281,7 @@ static void test_notes_from_one_template(void **state)
         {"", "## T|## N||Ida|keys", "## T|## N||Ida|loan", "## T|## N||Ida|keys||Ida|loan", ""},
         {"", "## T|## N|- mail|  - 3", "## T|## N|- mail|  - 5",
          "## T|## N|- mail|  - 3|- mail|  - 5", ""},
-        {"", "## T|## N|### M|a|ok", "## T|## N|### M|b|ok", "## T|## N|### M|a|ok|### M|b|ok", ""},
+        {"", "## T|## N|### M|a|ok", "## T|## N|### W|b|ok", "## T|## N|### M|a|ok|### W|b|ok", ""},
         /* Two versions of a document have no template. */
         {"", "## A|a|## B|x|" TEN, "## A|a|## B|y|" TEN, "## A|a|## B|x|y|" TEN, "file"},
     };

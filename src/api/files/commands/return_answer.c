@@ -1,5 +1,7 @@
 /* return_answer.c - the operator's answer about a file that one replica has deleted or renamed, and another has edited. */
 #include "api/files/commands/renames.h"
+#include "api/files/recording/emptied_folders.h"
+#include "api/files/recording/gate.h"
 #include "api/files/recording/presence_write.h"
 #include "api/files/recording/rebase.h"
 #include "api/files/removals/removal_review.h"
@@ -8,6 +10,7 @@
 #include "api/files/update/locking.h"
 #include "api/files/versions/common_entries.h"
 #include "api/files/versions/merge_sides.h"
+#include "api/files/versions/presence.h"
 #include "api/files/versions/stored_text.h"
 
 /* A renamed note often gets a new title, and the edits are meant for it all the same. So they get that title too. */
@@ -95,12 +98,19 @@ int st_return_answer(strata *s, const char *path, bool keeps)
     return code == STRATA_OK ? st_files_end(s, answer_file(s, path, keeps)) : code;
 }
 
-/* The folders came back only for the file. The next scan tells the other replicas that they are gone again. */
-static void remove_empty_folders(strata *s, const struct st_rename *rename)
+/* The folders came back only for the edited files. So they go again, here and through the note on other replicas. */
+static int remove_empty_folders(strata *s, const struct st_rename *rename)
 {
     struct st_pathname folder = st_path_in(".", "%s", rename->from);
     for (uint64_t i = 0; i < rename->gone_folder_count && st_path_cut_name(folder.text); i++)
         st_directory_remove(st_path_in(s->files->root, "%s", folder.text).text);
+
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, rename->from);
+    int code = st_tracked_read(&t);
+    if (code != STRATA_OK || !st_tracked_is_deleted(&t))
+        return code;
+    st_tracked_note_gone_folders(&t, t.presence.gone_folder_count);
+    return st_tracked_apply(&t);
 }
 
 static int answer_renames(strata *s, const char *subject, bool keeps, size_t *count)
@@ -114,10 +124,12 @@ static int answer_renames(strata *s, const char *subject, bool keeps, size_t *co
             code = move_edits(s, &all.list[i]);
         if (code == STRATA_OK)
             code = answer_file(s, all.list[i].from, keeps);
-        if (code == STRATA_OK && !keeps)
-            remove_empty_folders(s, &all.list[i]);
         ++*count;
     }
+
+    for (size_t i = 0; code == STRATA_OK && !keeps && i < all.count; i++)
+        if (strcmp(all.list[i].subject, subject) == 0)
+            code = remove_empty_folders(s, &all.list[i]);
     return code;
 }
 

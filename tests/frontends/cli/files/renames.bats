@@ -71,7 +71,7 @@ item() {
 }
 
 @test "a moved folder is gone on the machine that did not answer" {
-    echo '- from b' >>b/notes/old/ideas.md
+    echo '- from b' >>b/notes/plans.md
     mv a/notes a/docs
     syncs a b a
     answer a move
