@@ -39,7 +39,7 @@ static void test_a_group_ends_with_its_last_living_member(void **state)
     pid_t leader = start_member(0);
     pid_t member = start_member(leader);
     make_zombie(leader);
-    const struct st_process command = {.id = leader};
+    struct st_process command = {.id = leader};
     assert_true(st_process_group_lives(&command));
 
     make_zombie(member);
