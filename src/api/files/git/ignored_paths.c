@@ -53,13 +53,13 @@ static size_t spelling_count(const char *name)
     return st_path_is_ascii(name) ? 1 : ST_SPELLINGS;
 }
 
-struct answer {
+struct ignore_answer {
     struct st_str source, line, pattern, path;
 };
 
-static struct answer take_answer(struct st_str *answers)
+static struct ignore_answer take_answer(struct st_str *answers)
 {
-    struct answer answer;
+    struct ignore_answer answer;
     answer.source = st_take_until(answers, '\0');
     answer.line = st_take_until(answers, '\0');
     answer.pattern = st_take_until(answers, '\0');

@@ -134,7 +134,7 @@ static void add_name(struct st_buf *names, enum name_kind kind, const char *path
     st_buf_add_item(names, st_text_trim(st_str_of(path), "/"));
 }
 
-struct name_search {
+struct kept_search {
     strata *s;
     struct st_buf *names;
     const char *folder; /* within a dot folder */
@@ -143,7 +143,7 @@ struct name_search {
 
 static int search_name(void *arg, const char *name);
 
-static void search_folder(struct name_search *search, const char *folder)
+static void search_folder(struct kept_search *search, const char *folder)
 {
     const char *outer = search->folder;
     const struct st_env *env = search->s->log.env;
@@ -156,7 +156,7 @@ static void search_folder(struct name_search *search, const char *folder)
 
 static int search_name(void *arg, const char *name)
 {
-    struct name_search *search = arg;
+    struct kept_search *search = arg;
     struct st_file_stamp stamp;
     struct st_pathname file = st_path_in(".", "%s%s", search->folder, name);
     struct st_pathname folder = st_path_in(file.text, "%s", "");
@@ -172,7 +172,7 @@ static int search_name(void *arg, const char *name)
 
 static void add_skipped(void *arg, const struct st_remark *skipped)
 {
-    struct name_search *search = arg;
+    struct kept_search *search = arg;
     if (st_path_is_linked(search->s, skipped->path))
         return;
 
@@ -208,7 +208,7 @@ static int find_names(strata *s, struct st_buf *out)
         if (is_exception && !st_path_is_linked(s, e->path) && !has_shared_part(s, e->path))
             add_name(out, EXCEPTION, e->path);
     }
-    return st_folders_each_skipped(s, add_skipped, &(struct name_search){s, .names = out});
+    return st_folders_each_skipped(s, add_skipped, &(struct kept_search){s, .names = out});
 }
 
 void st_kept_from_git_note(strata *s, const struct st_path_candidates *judged)
