@@ -20,17 +20,19 @@ CANNOT_WRITE = 9
 # The text is made up, and has the form of a secret. The rename keeps a kill from emptying the file.
 SCRIPT = f"""
 cd "${{TOP:-.}}" && read -r last <{PATH} || exit {CANNOT_WRITE}
-[ -z "$STOP" ] || kill -STOP $PPID $$
+[ -z "$STOP" ] || kill -STOP $$
 echo $((last + 1)) >../number.new || exit {CANNOT_WRITE}
 [ -z "$HOLD" ] || echo "ghp_$(printf 'A1b2%.0s' 1 2 3 4 5 6 7 8 9)" >>../number.new
 mv ../number.new {PATH} || exit {CANNOT_WRITE}
 echo "number $((last + 1))"
 """
-# The watchdog has to end the stopped command. Its wrapper goes on when the command has become a zombie.
+# The command stops itself, and then its wrapper is stopped too. So the watchdog has to end the command.
+# The wrapper goes on when the command has become a zombie.
 RESUME = """
 "$@" &
 wrapper=$!
-until grep -qs 'State:.[TZ]' /proc/$wrapper/status || [ ! -e /proc/$wrapper ]; do sleep 0.05; done
+until pgrep -P $wrapper -r T >/dev/null || ! grep -qs 'State:.[^Z]' /proc/$wrapper/status; do sleep 0.05; done
+kill -STOP $wrapper 2>/dev/null
 while pgrep -P $wrapper -r T >/dev/null; do sleep 0.05; done
 kill -CONT $wrapper 2>/dev/null
 wait $wrapper

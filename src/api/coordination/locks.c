@@ -6,6 +6,7 @@
 
 #include "api/coordination/lock_order.h"
 #include "api/internal/front_files.h"
+#include "api/internal/giving_up.h"
 #include "api/internal/inherited_grants.h"
 #include "api/internal/ledger_home.h"
 #include "base/util/text_scan.h"
@@ -42,6 +43,14 @@ uint64_t st_lock_left_ms(strata *s, const char *name, uint64_t token)
     return lock.held && lock.token == token ? lock.left_ms : 0;
 }
 
+/* A signal concerns the whole process, so this belongs to no handle. */
+static _Atomic bool may_be_granted;
+
+bool st_lock_may_be_granted(void)
+{
+    return may_be_granted;
+}
+
 /* Asks for the lock, unless *lease shows that another agent holds it. If its term is over, the same
  * entry records the lapse. Sets *got and *lease if the lock was granted. */
 static int lock_ask(strata *s, struct st_lease *lease, uint64_t ttl_ms, uint64_t run, bool *got)
@@ -52,11 +61,15 @@ static int lock_ask(strata *s, struct st_lease *lease, uint64_t ttl_ms, uint64_t
                            .lease = ST_LEASE_LOCK,
                            .run = run,
                            .deadline = st_lib_deadline(s, ttl_ms)};
+    may_be_granted = false;
     st_request_expire(s, &r, lease);
     if (lease->held && r.count == 0)
         return STRATA_OK;
     st_request_add(&r, c);
+
+    may_be_granted = true;
     int code = st_request_submit(s, &r);
+    may_be_granted = code == STRATA_OK && r.last.verdict == ST_VERDICT_DONE;
     if (code == STRATA_CONFLICT) /* another machine was first, so the request was not sent */
         return st_lib_lease_read(s, ST_LEASE_LOCK, c.key.p, lease);
     if (code != STRATA_OK)

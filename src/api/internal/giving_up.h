@@ -5,6 +5,9 @@
 
 #include "strata.h"
 
+/* After a signal, the time to get the answer and to free the key or lock. Docker kills after 10 s. Seconds. */
+#define ST_GIVE_UP_GRACE_S 8
+
 /* Notes durably that the attempt never starts its command. The caller must keep that promise. A signal
  * handler may call it. False: no attempt may have a key, or the note could not be written. */
 bool st_attempt_give_up(strata *s);
@@ -12,5 +15,8 @@ bool st_attempt_give_up(strata *s);
 void st_attempt_return_key(strata *s, int executor);
 /* From now on, neither function applies to the attempt. `s` may be NULL. */
 void st_attempt_will_start(strata *s);
+
+/* Whether this process's last request for a lock is under way, or was granted. A signal handler may call it. */
+bool st_lock_may_be_granted(void);
 
 #endif

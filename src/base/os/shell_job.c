@@ -59,7 +59,8 @@ static void become_witness(int input)
         dup2(input, stream);
     st_close_other_files();
     if (st_fd_wait(STDIN_FILENO, WITNESS_EXEC_MS) == 0)
-        execlp("cat", "cat", (char *)NULL);
+        execl("/bin/cat", "cat", (char *)NULL);
+    (void)st_fd_wait(STDIN_FILENO, -1);
     _exit(0);
 }
 
@@ -111,6 +112,9 @@ static void pass_on(struct st_descendants *command, int number)
 static void handle_signals(struct st_descendants *command)
 {
     bool has_reached_group = witness_end();
+
+    /* At a terminal, a program such as `timeout` leads the job. Below us, it forms a group that the signal has missed. */
+    bool has_own_group = getpgid(command->command) == command->command;
     for (size_t i = 0; caught[i] != SIGCONT; i++) {
         int number = caught[i];
         if (!has_come[number])
@@ -120,8 +124,9 @@ static void handle_signals(struct st_descendants *command)
         job.last_signal = number;
         if (!has_reached_group)
             pass_on(command, number);
-        else if (number == SIGINT)
-            job.group_had_interrupt = true;
+        else if (has_own_group)
+            (void)st_descendants_signal(command, command->command, number);
+        job.group_had_interrupt |= has_reached_group && number == SIGINT;
     }
 }
 

@@ -43,6 +43,13 @@ lost_race() {
     gives 4 locked b "$COUNT" --strict-files
 }
 
+@test "a signal during the request for a lock gives the lock back" {
+    begin_with_clock
+    on_next_pushes 'push; kill -TERM $PPID'
+    run -143 locked a "$COUNT"
+    gives 1 locked b "$COUNT" --wait 0s
+}
+
 @test "a job outlasts a short outage with its edits" {
     begin_with_clock
     git -C a commit -qm one && git -C a push -q

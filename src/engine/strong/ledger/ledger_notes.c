@@ -274,9 +274,8 @@ static void read_guards(struct st_ledger *s, struct st_str rows, struct st_buf *
 enum st_code st_guard_each(struct st_ledger *s,
                            void (*visit)(void *arg, const struct st_guard *guard), void *arg)
 {
-    ST_AUTO(st_buf_release)
-    struct st_buf rows = st_buf_new(),
-                  guards = st_buf_new(), files = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf rows = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf guards = st_buf_new(), files = st_buf_new();
     enum st_code code = st_ledger_peek(s);
     if (code != ST_OK)
         return code;

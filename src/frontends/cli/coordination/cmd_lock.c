@@ -1,5 +1,6 @@
 /* cmd_lock.c - `lock NAME -- COMMAND`: the lock is held and renewed while the command lives. */
 #include "api/internal/front_files.h"
+#include "api/internal/giving_up.h"
 #include "api/internal/inherited_grants.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/this_process.h"
@@ -130,6 +131,26 @@ static bool server_has_inherited(const char *name)
     return false;
 }
 
+static bool may_be_granted(void *unused)
+{
+    (void)unused;
+    return st_lock_may_be_granted();
+}
+
+/* Other machines cannot see that we have died, so they would wait out the lease. That is why a signal ends a wait at
+ * once, but lets a request finish, and then gives the lock back. */
+static int acquire(struct cli *c, uint64_t ttl_ms, uint64_t run, strata_lock *lock)
+{
+    st_postpone_end(may_be_granted, NULL, ST_GIVE_UP_GRACE_S);
+    int code = reach_lock_acquire(c->s, c->args[0], ttl_ms, cli_ms(c, &opt_wait, 0), run, lock);
+    if (!st_postpone_end_finish())
+        return code;
+
+    if (code == STRATA_OK)
+        (void)release(c, &(struct holding){c, .token = lock->token});
+    st_end_as_asked();
+}
+
 static int cmd_lock(struct cli *c)
 {
     uint64_t ttl_ms = cli_ms(c, &opt_ttl, TTL_MS_DEFAULT), run = 0;
@@ -159,7 +180,7 @@ static int cmd_lock(struct cli *c)
     st_grants_set_input(c->s, input.text);
     int code = reach_run_begin(c->s, &run, &run_fd);
     if (code == STRATA_OK)
-        code = reach_lock_acquire(c->s, c->args[0], ttl_ms, cli_ms(c, &opt_wait, 0), run, &lock);
+        code = acquire(c, ttl_ms, run, &lock);
     if (code == STRATA_OK) {
         st_grants_follow_redirections(c->s);
         cli_notices(c);

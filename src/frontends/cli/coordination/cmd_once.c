@@ -102,9 +102,6 @@ static const struct cli_option opt_run_term = {
 #define OUTAGE_PAUSE_MS_MIN 500
 #define OUTAGE_PAUSE_MS_MAX 15000
 
-/* After a signal, the time to get the answer and to free the key. Docker kills after 10 s. Seconds. */
-#define GIVE_UP_GRACE_S 8
-
 struct once {
     struct cli *c;
     const char *key;
@@ -770,7 +767,7 @@ static int begin(struct once *o, strata_op_answer *a, uint64_t *left_ms)
     if (code != STRATA_OK)
         return code;
 
-    st_postpone_end(give_up, o->c->s, GIVE_UP_GRACE_S);
+    st_postpone_end(give_up, o->c->s, ST_GIVE_UP_GRACE_S);
     code = reach_op_begin(o->c->s, &o->request, o->portable, a, left_ms);
     if (code != STRATA_OK || a->answer != STRATA_OP_RUN)
         end_if_asked(o, 0, -1);

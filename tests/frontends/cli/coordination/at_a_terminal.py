@@ -106,6 +106,7 @@ CASES = [
     Case("kill of the process comes once", "{w} count TERM & await ready; kill $!; wait", oracle=PLAIN),
     Case("SIGUSR1 spares the children", "{w} sh -c 'trap \"echo usr >>seen\" USR1; idle & wait; kill $!; wait $!; echo $? >>seen' & "
          "await ready; kill -USR1 $!; wait", oracle=PLAIN),
+    Case("Ctrl-C reaches a command with its own group", "echo 1 >seen; {w} timeout 600 idle", ready(CTRL_C), oracle=PLAIN),
     Case("Ctrl-C ends a loop", "for i in 1 2; do echo $i >>seen; {w} idle; done", ready(CTRL_C)),
     Case("Ctrl-C ends a script", "bash -c 'echo 1 >seen; {w} idle; echo 2 >>seen'", ready(CTRL_C)),
     Case("Ctrl-C ends nested wrappers", "bash -c 'echo 1 >seen; {w} {w2} idle; echo 2 >>seen'", ready(CTRL_C)),
