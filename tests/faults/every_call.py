@@ -236,12 +236,13 @@ def count_findings(name: str, w: Workspace, trials: Iterator[tuple[str, Answer]]
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--sample", type=int, metavar="SEED")
-    parser.add_argument("strata", type=os.path.abspath)
-    parser.add_argument("library", type=os.path.abspath)
+    parser.add_argument("strata")
+    parser.add_argument("library")
     parser.add_argument("cases", nargs="*", default=list(CASES))
     options = parser.parse_args()
 
-    strata, library, names = options.strata, options.library, options.cases
+    strata, library = os.path.abspath(options.strata), os.path.abspath(options.library)
+    names = options.cases
     numbers = range(1, sys.maxsize)
     if options.sample is not None:
         dice = random.Random(options.sample)

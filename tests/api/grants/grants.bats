@@ -214,5 +214,5 @@ end_mcp() {
     try 0 -C a prime
     has "$output" '`strata lock PATH -- COMMAND`, with its path from'
     try 0 help lock
-    has "$(tr '\n' ' ' <<<"$output")" "name the lock after the file's path"
+    has "$(tr '\n' ' ' <<<"$output")" "To guard a file, name the lock after it"
 }
