@@ -183,6 +183,10 @@ bool st_file_has_credentials(const char *path, struct st_str text)
     if (st_path_is_credential_file(path) || st_name_is_one_of(name, ST_CREDENTIAL_FILES))
         return true;
 
+    /* Projects commit these settings too, so only their lines tell. */
+    if (st_name_is_one_of(name, ".envrc .npmrc .pypirc"))
+        return has_private_line(path, text);
+
     /* A script may only handle secrets, and a note may only mention them. */
     bool is_named_so = st_path_is_named_like_credentials(path);
     if (st_path_is_source(path))

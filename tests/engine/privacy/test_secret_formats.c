@@ -193,7 +193,7 @@ static const char *const harmless[] = {
     "the token mint is <a44>",
     /* links to pictures */
     "![](https://lh7-rt.googleusercontent.com/docsz/<a70>?key=<a22>)",
-    "https://files.example.org/o/chart.png?alt=media&token=" UUID,
+    ("https://files.example.org/o/chart.png?alt=media&token=" UUID),
     "<img src=\"https://example.org/a.JPG?w=2&amp;token=<a32>\">",
     "https://example.org/a.webp?refresh_token=<h8>&signature=<a27>",
     "![a chart](https://example.org/render/7?token=<a32>)",

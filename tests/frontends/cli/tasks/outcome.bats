@@ -81,8 +81,8 @@ result() {
 }
 
 @test "once: what is no text is kept byte by byte, in JSON too" {
-    strata once --key k -- sh -c 'printf "caf\351\0\n"; yes | head -c 5000' >first
-    strata once --key k -- sh -c 'printf "caf\351\0\n"; yes | head -c 5000' >second 2>/dev/null
+    strata once --key k -- sh -c 'printf "caf\351\0\n"; yes 2>&- | head -c 5000' >first
+    strata once --key k -- sh -c 'printf "caf\351\0\n"; yes 2>&- | head -c 5000' >second 2>/dev/null
     cmp first second
     strata op show k --json | jq -r .data.result_base64 | base64 -d | tail -n +2 | cmp first
     strata once --key text -- echo café >/dev/null
