@@ -5,6 +5,7 @@
 #include "api/files/git/directory_questions.h"
 #include "api/files/git/staging.h"
 #include "api/files/git/unfinished_pull.h"
+#include "api/files/rules/ignored_shared.h"
 #include "api/files/saves/drafts.h"
 #include "api/files/versions/presence.h"
 
@@ -40,6 +41,28 @@ static void cover_unarrived_files(struct st_git_activity *a)
     }
 }
 
+/* A commit that leaves the file on disk has only taken it out of Git, so no replica may import a deletion. A shared
+ * file gets that receipt in its replay, but one that is excepted or on hold has none. */
+static void cover_files_taken_out(struct st_git_activity *a)
+{
+    for (struct st_new_change *c = a->changes; c < a->changes + a->change_count; c++) {
+        bool is_own_deletion = c->made_by != NULL && c->made_by->reads_files && c->is.to.n == 0;
+        bool is_final = c->next == NULL && c->is_on_usual_branch;
+        if (!is_own_deletion || !is_final || c->state != ST_CHANGE_OPEN ||
+            c->is.path.n > ST_FILE_PATH_MAX)
+            continue;
+
+        struct st_file_stamp stamp;
+        const char *path = c->is.path.p;
+        bool stays = st_files_entry(a->s, path) == NULL || st_ignored_shared_is_held(a->s, path);
+        if (!stays || st_files_stamp(a->s, path, &stamp) != ST_TYPE_FILE)
+            continue;
+
+        c->state = ST_CHANGE_COVERED;
+        c->needs_receipt = true;
+    }
+}
+
 /* No update visits a file that is deleted, or not shared. Its commits must not count once that has changed. */
 static void cover_unshared_files(struct st_git_activity *a)
 {
@@ -67,6 +90,7 @@ void st_git_progress_record(strata *s)
 
     if (a->has_visited_all) {
         cover_unarrived_files(a);
+        cover_files_taken_out(a);
         cover_unshared_files(a);
         st_git_repair_index(a);
     }

@@ -16,11 +16,11 @@ questions() { # the rules that `a` asks about
     strata -C a pending --json | jq -r '[.data.cases[].subject] | sort | join(" ")'
 }
 
-answer() { # answer RULE NAME
+answer() { # answer RULE NAME [MACHINE]
     local words
-    mapfile -t words < <(strata -C a pending --json |
+    mapfile -t words < <(strata -C "${3:-a}" pending --json |
         jq -r --arg rule "$1" --arg name "$2" '.data.cases[] | select(.subject == $rule).answers[] | select(.name == $name).argv[]')
-    try 0 -C a "${words[@]}"
+    try 0 -C "${3:-a}" "${words[@]}"
 }
 
 @test "each rule is one question, and its answers except the files or send their edits" {
@@ -52,6 +52,32 @@ answer() { # answer RULE NAME
 
     echo other >>a/logs/.gitignore
     same "$(questions)" ""
+}
+
+@test "a commit that only takes files out of Git deletes no copy, whatever the answers are" {
+    for file in shared.md excepted/note.md held.md; do put a/$file "- In $file."; done
+    create
+    git -C a commit -qm One --allow-empty
+    git -C a push -q
+    join
+    printf '%s\n' shared.md excepted/ held.md >a/.gitignore
+    syncs a
+    answer shared.md share
+    answer excepted/ untrack
+    echo '- Private.' | tee -a a/held.md >>a/excepted/note.md
+    git -C a rm -qr --cached shared.md excepted held.md
+    git -C a add -A
+    git -C a commit -qm Two
+    git -C a push -q
+    git -C b pull -q --no-rebase
+    for rule in shared.md excepted/ held.md; do answer $rule share b; done
+    syncs b a b
+    for file in shared.md excepted/note.md held.md; do same "$(cat b/$file)" "- In $file."; done
+
+    answer held.md share
+    syncs a b
+    [ -e a/shared.md ]
+    grep -q Private b/held.md
 }
 
 @test "a file that was tracked by name stays shared, and so does one that is named during the hold" {
