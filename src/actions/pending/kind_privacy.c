@@ -19,7 +19,11 @@ static void collect(void *items, const struct st_privacy_question *question)
                          (json_int_t)question->since_ms);
         if (json_object_set_new_nocheck(items, question->subject, item) != 0)
             return;
+        if (question->is_rule_gone)
+            (void)json_object_set_new(item, "rule_gone", json_true());
     }
+    if (!question->is_rule_gone)
+        (void)json_object_del(item, "rule_gone");
 
     json_t *count = json_object_get(item, "count"), *files = json_object_get(item, "files");
     (void)json_integer_set(count, json_integer_value(count) + 1);
@@ -28,6 +32,9 @@ static void collect(void *items, const struct st_privacy_question *question)
     if (json_array_size(files) < FILES_NAMED)
         (void)json_array_append_new(files, out_json_text(question->path, strlen(question->path)));
 }
+
+#define AFTER_GONE_RULE                                                                            \
+    "` is gone, but its files stay on hold until you answer; go on sharing them?"
 
 /* The title is the subject between two texts. */
 static int add_items(struct case_search *all, json_t *items, const char *problem,
@@ -40,8 +47,9 @@ static int add_items(struct case_search *all, json_t *items, const char *problem
         uint64_t since_ms = (uint64_t)json_integer_value(json_object_get(evidence, "since_ms"));
         (void)json_object_del(evidence, "since_ms");
         (void)json_object_set_new(evidence, "problem", json_string(problem));
+        const char *end = json_object_get(evidence, "rule_gone") != NULL ? AFTER_GONE_RULE : after;
         int code = case_add(all, CASE_FILE, NULL, subject, since_ms,
-                            out_json_line("%s%s%s", before, subject, after), json_incref(evidence));
+                            out_json_line("%s%s%s", before, subject, end), json_incref(evidence));
         if (code != STRATA_OK)
             return code;
     }

@@ -11,6 +11,7 @@ struct st_privacy_question {
     const char *path;    /* below the top */
     uint64_t since_ms;
     bool is_held; /* it stays here until the answer */
+    bool is_rule_gone;
 };
 typedef void st_privacy_question_visit(void *arg, const struct st_privacy_question *question);
 

@@ -25,7 +25,9 @@ struct ignored_file {
     enum ignored_state state;
     uint64_t since_ms;
     struct st_pathname path, rule;
+    bool is_rule_gone; /* only of a hold, which then has this letter: */
 };
+#define HELD_WITHOUT_RULE 'g'
 
 /* --- the list --------------------------------------------------------------------------------- */
 
@@ -51,6 +53,7 @@ static bool take_file(struct st_str *rest, struct ignored_file *out)
     struct st_str state = st_take_until(&line, '\t'), since = st_take_until(&line, '\t');
     bool is_valid = state.n == 1 && (state.p[0] == ASKED || state.p[0] == SHARED);
     out->state = is_valid ? (enum ignored_state)state.p[0] : HELD;
+    out->is_rule_gone = state.n == 1 && state.p[0] == HELD_WITHOUT_RULE;
     out->since_ms = 0;
     (void)st_take_digits(&since, UINT64_MAX / 16, &out->since_ms);
     out->path = pathname_of(st_take_until(&line, '\t'));
@@ -60,8 +63,9 @@ static bool take_file(struct st_str *rest, struct ignored_file *out)
 
 static void add_file(struct st_buf *list, const struct ignored_file *file)
 {
-    st_buf_printf(list, "%c\t%" PRIu64 "\t%s\t%s\n", (char)file->state, file->since_ms,
-                  file->path.text, file->rule.text);
+    int letter = file->state == HELD && file->is_rule_gone ? HELD_WITHOUT_RULE : (int)file->state;
+    st_buf_printf(list, "%c\t%" PRIu64 "\t%s\t%s\n", letter, file->since_ms, file->path.text,
+                  file->rule.text);
 }
 
 /* Each update asks about each held file, so the list is read only when it has changed. */
@@ -164,10 +168,11 @@ static int add_ignored(strata *s, struct st_buf *list, struct st_map *listed, st
         struct ignored_file file;
         if (!find_file(s, path.p, &file)) {
             file = (struct ignored_file){is_first ? ASKED : HELD, now_ms, pathname_of(path),
-                                         pathname_of(rule)};
+                                         .rule = pathname_of(rule)};
             if (!is_first)
                 st_buf_add_item(fresh, path);
         }
+        file.is_rule_gone = false;
         add_file(list, &file);
         *st_map_at(listed, 0, path) = 1;
     }
@@ -202,6 +207,7 @@ static int renew(strata *s, bool asks_git, const char *directory)
         const char *path = file.path.text;
         bool is_reviewed = directory != NULL && st_path_is_within(path, directory);
         bool outlasts_rule = !asks_git || (file.state == HELD && !is_reviewed);
+        file.is_rule_gone |= asks_git;
         if (outlasts_rule && st_map_get(&listed, 0, st_str_of(path)) == 0 &&
             is_shared_by_directory(st_files_entry(s, path)))
             add_file(&list, &file);
@@ -259,7 +265,8 @@ void st_ignored_shared_each(strata *s, st_privacy_question_visit *visit, void *a
     for (struct st_str rest = st_buf_str(&current_list(s)->text); take_file(&rest, &file);)
         if (is_open(s, &file))
             visit(arg, &(struct st_privacy_question){file.rule.text, file.rule.text, file.path.text,
-                                                     file.since_ms, file.state == HELD});
+                                                     file.since_ms, file.state == HELD,
+                                                     file.is_rule_gone});
 }
 
 int st_ignored_shared_keep(strata *s, const char *rule_or_path, bool *is_found)

@@ -54,6 +54,27 @@ answer() { # answer RULE NAME [MACHINE]
     same "$(questions)" ""
 }
 
+@test "a hold that outlasts its rule says so, and its answer sends the edits" {
+    share_diary
+    put a/.gitignore diary/
+    syncs a
+    : >a/.gitignore
+    echo '- New.' >>a/diary/monday.md
+    syncs a b
+    run ! grep -q New b/diary/monday.md
+    has "$(strata -C a pending)" "is gone, but its files stay on hold"
+
+    put a/.gitignore diary/
+    syncs a
+    has "$(strata -C a pending)" "matches files that are shared"
+
+    : >a/.gitignore
+    syncs a
+    answer diary/ share
+    syncs a b
+    grep -q New b/diary/monday.md
+}
+
 @test "a commit that only takes files out of Git deletes no copy, whatever the answers are" {
     for file in shared.md excepted/note.md held.md; do put a/$file "- In $file."; done
     create
