@@ -48,7 +48,7 @@ const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
         .script = CALL("sync \"$1\" --before-push") "\n" MARK_SERVED,
         /* The user's lines may need the same input. */
         .guard =
-            "strata_refs=$(cat)\n"
+            "\nstrata_refs=$(cat)\n"
             "[ ! -x \"$strata\" ] || printf '%s\\n' \"$strata_refs\" | \"$strata\" hook " GUARD_PUSH_HOOK " || exit 1\n"
             "[ -z \"$strata_refs\" ] || exec <<END\n$strata_refs\nEND\n",
     },

@@ -20,7 +20,7 @@ struct git_hook {
     const char *purpose; /* part of the comment that marks our lines, so it must never change */
     const char *sign;    /* a text that the script has in every release */
     const char *script;  /* "$strata" is the program; for strata_parent, see other_process.h */
-    const char *guard;   /* stands before it where commit_guard.h applies; may be NULL */
+    const char *guard;   /* stands beside it where commit_guard.h applies; may be NULL */
     bool serves_lfs;     /* Git LFS has a hook of this name too */
     bool reads_input;    /* so it cannot share a file with the user's hook */
 };

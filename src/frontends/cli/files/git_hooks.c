@@ -60,8 +60,11 @@ static const char *script_of(struct cli *c, const struct git_hook *hook)
     if (strstr(script, "$strata_process") != NULL)
         script = cli_format(c, "%s\n%s", st_shell_naming_parent(), script);
 
-    bool guards = hook->guard != NULL && st_git_needs_guard(c->s);
-    return cli_format(c, "strata=%s\n%s%s", git_program(c), guards ? hook->guard : "", script);
+    /* A new ignore rule holds its files from the next update on. So the sync of a push precedes its guard. */
+    const char *guard = hook->guard != NULL && st_git_needs_guard(c->s) ? hook->guard : "";
+    if (hook == &git_hooks[GIT_PRE_PUSH])
+        return cli_format(c, "strata=%s\n%s%s", git_program(c), script, guard);
+    return cli_format(c, "strata=%s\n%s%s", git_program(c), guard, script);
 }
 
 /* --- a hook in a file ------------------------------------------------------------------------- */

@@ -75,6 +75,18 @@ answer() { # answer RULE NAME [MACHINE]
     grep -q New b/diary/monday.md
 }
 
+@test "a backup right after a new rule pushes no edit of its files" {
+    share_diary
+    put a/.gitignore diary/
+    echo '- Private.' >>a/diary/monday.md
+    git -C a add -A
+    git -C a commit -qm Backup
+    run ! git -C a push -q
+    has "$output" "diary/monday.md is on hold"
+    git -C hub cat-file --batch-all-objects --batch >objects
+    run ! grep -aq Private objects
+}
+
 @test "a commit that only takes files out of Git deletes no copy, whatever the answers are" {
     for file in shared.md excepted/note.md held.md; do put a/$file "- In $file."; done
     create
