@@ -54,13 +54,14 @@ struct privacy_rule {
 /* A guess does not stop a name that has been shared. A rule does, once that file is deleted. */
 #define EVER_SHARED (ST_IS_SHARED_ALREADY | ST_WAS_SHARED)
 
-#define CREDENTIAL_WORDS                                                                           \
-    "token tokens secret password passwords passwd passphrase credential creds key keys apikey "   \
-    "apikeys privatekey accesskey secretkey auth oauth jwt cookies kubeconfig"
+#define LOGIN_WORDS                                                                                \
+    "secret password passwords passwd passphrase credential creds key keys apikey apikeys "        \
+    "privatekey accesskey secretkey auth oauth jwt cookies kubeconfig"
 /* A design's tokens are its colours and sizes. */
+#define TOKENS_OF(kind) "*" kind "-tokens* *" kind "_tokens* *" kind ".tokens* *" kind "tokens* "
 #define DESIGN_TOKENS                                                                              \
-    "*design*token*.json *design*token*.y*ml *color*token*.json *colour*token*.json "              \
-    "*theme*token*.json"
+    TOKENS_OF("design")                                                                            \
+    TOKENS_OF("design-system") TOKENS_OF("color") TOKENS_OF("colour") TOKENS_OF("theme")
 #define KEY_STORES                                                                                 \
     "*.jks *.keystore *.kdbx *.ppk *.p8 *.gpg *.ovpn *.keytab *.tfstate *.tfvars *.token "         \
     "*.secret "                                                                                    \
@@ -100,8 +101,10 @@ static const struct privacy_rule rules[] = {
     {PRIVATE(ST_SKIP_CREDENTIALS), RULES, .folders = "credentials secrets"},
     {PRIVATE(ST_SKIP_REPOSITORY), WHOLE, .folders = "*.git"},
     {GUESSED(ST_SKIP_CREDENTIALS), RULES, ST_NAME_DATA | ST_NAME_UNKNOWN, .but_fact = EVER_SHARED,
-     .words = CREDENTIAL_WORDS " *token *tokens *secret *secrets *password *passwords *credential "
-              "*credentials *apikey *apikeys", .but_names = DESIGN_TOKENS},
+     .words = LOGIN_WORDS " *token *secret *secrets *password *passwords *credential *credentials "
+              "*apikey *apikeys"},
+    {GUESSED(ST_SKIP_CREDENTIALS), RULES, ST_NAME_DATA | ST_NAME_UNKNOWN, .but_fact = EVER_SHARED,
+     .words = "*tokens", .but_names = DESIGN_TOKENS},
     {PRIVATE(ST_SKIP_CREDENTIALS), RULES, .names = ST_CREDENTIAL_FILES},
     {PRIVATE(ST_SKIP_CREDENTIALS), RULES, ST_NAME_DATA | NO_CODE, .stems = CREDENTIAL_STEMS, .but_names = DESIGN_TOKENS},
     {PRIVATE(ST_SKIP_CREDENTIALS), DIRECTORIES, NO_CODE,
@@ -118,7 +121,7 @@ static const struct privacy_rule rules[] = {
     {PRIVATE(ST_SKIP_EXCLUDED), .fact = ST_IS_EXCEPTED},
     {PRIVATE(ST_SKIP_ADOPTED), RULES, .fact = ST_IS_IGNORED_ELSEWHERE, .but_fact = ST_IS_SHARED_ALREADY},
     {GUESSED(ST_SKIP_FORMER_RULE), RULES, .fact = ST_WAS_IGNORED, .but_fact = ST_IS_SHARED_ALREADY},
-    {GUESSED(ST_SKIP_CREDENTIALS), RULES, ST_NAME_DATA | ST_NAME_UNKNOWN, .folders = CREDENTIAL_WORDS,
+    {GUESSED(ST_SKIP_CREDENTIALS), RULES, ST_NAME_DATA | ST_NAME_UNKNOWN, .folders = "token tokens " LOGIN_WORDS,
      .but_fact = EVER_SHARED},
 
     /* The parts of a client's folder, which client_homes.c lists. */

@@ -130,6 +130,9 @@ static void test_names(void **state)
         {"design-tokens.json|x/designTokens.json|color_tokens.json|design-tokens.dark.yaml", SHARED,
          SHARED},
         {"secrets/design-tokens.json|design-tokens.env|tokens.json", CREDENTIALS, CREDENTIALS},
+        {"design-api-token.json|canva-design-oauth-token.json|design-token-secret.json|"
+         "design-api-tokens.json|oauth-design-tokens.json|shop-theme-token.json",
+         CREDENTIALS, CREDENTIALS},
         {"token_counter.py|auth-flow.png|auth/login.py|password_reset.html", SHARED, ST_SKIP_TYPE},
         {"refresh_token.py", SHARED, CREDENTIALS},
 
