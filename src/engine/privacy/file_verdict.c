@@ -2,6 +2,7 @@
 #include "engine/privacy/file_verdict.h"
 
 #include "base/util/text_scan.h"
+#include "engine/privacy/unpublished_names.h"
 
 /* No record can have a longer path, so such a file stays here anyway. Bytes. */
 #define PATH_SIZE_MAX 4096
@@ -74,11 +75,15 @@ struct privacy_rule {
     "*-keys *_keys auth *-auth *_auth auth-profiles *oauth oauth* *cookies *service-account "      \
     "*service_account service-account* service_account* serviceaccount* kubeconfig*"
 #define CLIENT_CONFIGURATIONS                                                                      \
-    "openclaw.json clawdbot.json moltbot.json opencode.json* claude_desktop_config.json "          \
-    "gemini-extension.json mcp.json *.mcp.json mcp_*.json mcp-config.json mcp-servers.json "       \
-    "mcporter.json plugin.json *.plugin.json settings.json settings.local.json "                   \
-    "exec-approvals.json hooks.json hooks.yml hooks.yaml HOOK.md lefthook*.yml lefthook*.yaml "    \
-    "lefthook*.json devcontainer.json"
+    ST_CLIENT_SETTINGS                                                                             \
+        " opencode.json* gemini-extension.json plugin.json *.plugin.json settings.json "           \
+        "hooks.json hooks.yml hooks.yaml HOOK.md lefthook*.yml lefthook*.yaml lefthook*.json "     \
+        "devcontainer.json"
+/* Logins and sessions, from the top folder. */
+#define PRIVATE_DOT_PATHS                                                                          \
+    ST_LOGIN_FOLDERS                                                                               \
+        " .config/gh .config/gcloud .openclaw/agents/*/sessions .claude/history.jsonl "            \
+        ".claude/projects/*/*.jsonl .codex/sessions .codex/history.jsonl"
 #define MANIFESTS                                                                                  \
     "package.json package.yaml package-lock.json npm-shrinkwrap.json pnpm-*.yaml composer.json "   \
     "deno.json bower.json lerna.json nx.json turbo.json vcpkg.json pubspec.yaml environment.yml "  \
@@ -500,6 +505,8 @@ bool st_path_is_kept_from_git(const char *path, const char *reason)
                                           ST_SKIP_SETTINGS,
                                           NULL};
     return st_text_is_one_of(st_str_of(reason), reasons) ||
+           st_name_is_one_of(st_name_of_path(path), ST_CLIENT_SETTINGS) ||
+           st_patterns_cover(PRIVATE_DOT_PATHS, st_str_of(path), false) ||
            st_name_is_one_of(st_str_of(path), ".venv/ */.venv/ */node_modules/") ||
            st_path_is_named_like_credentials(path);
 }

@@ -23,6 +23,7 @@
 #include "base/git/git_layout.h"
 #include "base/os/path_names.h"
 #include "engine/privacy/ignore_lines.h"
+#include "engine/privacy/unpublished_names.h"
 
 /* Git tries each line on each file, so further names are left to the guard. */
 #define LINES_MAX 5000
@@ -30,7 +31,7 @@
 #define DOT_FOLDER_NAMES_MAX 2000
 
 /* A backup may run before Strata has seen a new file, so the usual names are ignored in advance. */
-#define USUAL_NAMES         ".env node_modules"
+#define USUAL_NAMES         ".env node_modules " ST_LOGIN_FOLDERS " " ST_CLIENT_SETTINGS
 #define NAMES_WITHOUT_HOOKS USUAL_NAMES " " ST_CREDENTIAL_FILES " " ST_ENVIRONMENT_FILES
 
 enum name_kind { EXCEPTION = 'e', SKIPPED = 's', DOT_FOLDER = 'd' };
@@ -176,9 +177,13 @@ static void add_skipped(void *arg, const struct st_remark *skipped)
     if (st_path_is_linked(search->s, skipped->path))
         return;
 
-    if (st_path_is_kept_from_git(skipped->path, skipped->detail)) {
+    bool is_kept = st_path_is_kept_from_git(skipped->path, skipped->detail);
+    if (is_kept)
         add_name(search->names, SKIPPED, skipped->path);
-    } else if (is_dot_folder(skipped->path)) {
+
+    /* If Git tracks a file such as .ssh/config, the others there need their own lines. */
+    bool has_logins = st_patterns_cover(ST_LOGIN_FOLDERS, st_str_of(skipped->path), false);
+    if (is_dot_folder(skipped->path) && (!is_kept || has_logins)) {
         add_name(search->names, DOT_FOLDER, skipped->path);
         search->count = 0;
         search_folder(search, skipped->path);

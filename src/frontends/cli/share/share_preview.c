@@ -714,11 +714,15 @@ static void put_backups(struct share *sh)
     struct st_git_tips tips = {&git, .revisions = {"HEAD", "--remotes"}};
     json_auto_t *lacking = json_array(), *committed = json_array();
     const json_t *stays = json_object_get(sh->files, "stays");
+    bool has_others = false;
     for (size_t i = 0; i < json_array_size(stays); i++) {
         json_t *file = json_array_get(stays, i);
         const char *path = out_json_get(file, "file");
-        if (st_path_is_kept_from_git(path, out_json_get(file, "reason")))
+        const char *reason = out_json_get(file, "reason");
+        if (st_path_is_kept_from_git(path, reason))
             (void)json_array_append(st_git_tips_have_path(&tips, path) ? committed : lacking, file);
+        else
+            has_others |= strcmp(reason, ST_SKIP_IGNORED) != 0;
     }
 
     if (!sh->has_clients)
@@ -726,6 +730,9 @@ static void put_backups(struct share *sh)
     put_names(
         sh, committed,
         "Git has committed these; if a remote branch has them, commits publish their changes");
+    if (has_others && !sh->has_clients)
+        cli_line("Your own commits can still publish other files that stay, unless .gitignore "
+                 "lists them.");
     if (!git_hooks_can_guard(sh->c, &git)) {
         cli_line("Git cannot run Strata's hooks here, so only the files that it ignores stay out "
                  "of commits.");

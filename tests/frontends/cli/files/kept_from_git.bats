@@ -37,17 +37,21 @@ publishes_nothing_local() {
     put a/health.md stays-here
     local file
     for file in .env sub/.env.local token_gmail.json secrets/list.md .aws/credentials health.md.bak \
-        node_modules/a/keyUtils.js.map sub/vendor/a.js .venv/lib/a.py; do
+        node_modules/a/keyUtils.js.map sub/vendor/a.js .venv/lib/a.py .claude/settings.local.json mcp.json \
+        .openclaw/openclaw.json .ssh/config .config/gh/hosts.yml .codex/sessions/one.jsonl; do
         put a/$file "stays-here in $file"
     done
+    put a/.github/ci.yml 'on: push'
     [ ! -d a/.git ] || git -C a add sub
     create --except private --except health.md --except later.md
     has "$output" "backups with Git will lack them"
+    has "$output" "commits can still publish other files"
     if has_hooks; then hasnt "$output" "cannot run Strata's hooks"; else has "$output" "cannot run Strata's hooks"; fi
 
-    for file in later.md other/.env other/node_modules/b.js; do put a/$file "stays-here in $file"; done
+    for file in later.md other/.env other/node_modules/b.js other/mcp.json; do put a/$file "stays-here in $file"; done
     usual_backup
     git -C hub grep -q 'A note' "$(git -C a branch --show-current)" --
+    git -C hub cat-file -e "$(git -C a branch --show-current):.github/ci.yml"
 
     if has_hooks; then
         put a/notes.md "The stays-here token is $TOKEN"
@@ -142,9 +146,13 @@ pull_spares_exception() { # pull_spares_exception PULL-OPTION...
 @test "a folder in which Git tracks a file is not ignored" {
     git init -q a
     put a/tool/node_modules/old.js old
+    put a/.aws/config old
     git -C a add -A
     git -C a commit -qm Begin
+    put a/.aws/credentials stays-here
     create
+    is_ignored a .aws/credentials
+    run ! is_ignored a .aws/config
     put a/tool/node_modules/new.js new
     put a/node_modules/other.js other
     syncs a

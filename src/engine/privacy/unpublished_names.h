@@ -1,0 +1,12 @@
+/* unpublished_names.h - names that the verdict keeps local, and that Git is to ignore too. Spaces separate the patterns. */
+#ifndef ST_UNPUBLISHED_NAMES_H
+#define ST_UNPUBLISHED_NAMES_H
+
+#define ST_LOGIN_FOLDERS ".ssh .gnupg .aws .kube"
+/* These belong to one machine or person, and often have a login. */
+#define ST_CLIENT_SETTINGS                                                                         \
+    "openclaw.json clawdbot.json moltbot.json claude_desktop_config.json mcp.json *.mcp.json "     \
+    "mcp_*.json mcp-config.json mcp-servers.json mcporter.json settings.local.json "               \
+    "exec-approvals.json"
+
+#endif
