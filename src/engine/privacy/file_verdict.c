@@ -76,14 +76,14 @@ struct privacy_rule {
     "*service_account service-account* service_account* serviceaccount* kubeconfig*"
 #define CLIENT_CONFIGURATIONS                                                                      \
     ST_CLIENT_SETTINGS                                                                             \
-        " opencode.json* gemini-extension.json plugin.json *.plugin.json settings.json "           \
-        "hooks.json hooks.yml hooks.yaml HOOK.md lefthook*.yml lefthook*.yaml lefthook*.json "     \
-        "devcontainer.json"
+    " opencode.json* gemini-extension.json plugin.json *.plugin.json settings.json "               \
+    "hooks.json hooks.yml hooks.yaml HOOK.md lefthook*.yml lefthook*.yaml lefthook*.json "         \
+    "devcontainer.json"
 /* Logins and sessions, from the top folder. */
 #define PRIVATE_DOT_PATHS                                                                          \
     ST_LOGIN_FOLDERS                                                                               \
-        " .config/gh .config/gcloud .openclaw/agents/*/sessions .claude/history.jsonl "            \
-        ".claude/projects/*/*.jsonl .codex/sessions .codex/history.jsonl"
+    " .config/gh .config/gcloud .openclaw/agents/*/sessions .claude/history.jsonl "                \
+    ".claude/projects/*/*.jsonl .codex/sessions .codex/history.jsonl"
 #define MANIFESTS                                                                                  \
     "package.json package.yaml package-lock.json npm-shrinkwrap.json pnpm-*.yaml composer.json "   \
     "deno.json bower.json lerna.json nx.json turbo.json vcpkg.json pubspec.yaml environment.yml "  \
@@ -100,10 +100,8 @@ static const struct privacy_rule rules[] = {
     {PRIVATE(ST_SKIP_ERASED), .fact = ST_IS_ERASED},
     {PRIVATE("dot file"), .folders = ".*"},
     {PRIVATE("dot file"), .names = ".*"},
-    {PRIVATE(ST_SKIP_DEPENDENCY), RULES,
-     .folders = "node_modules bower_components jspm_packages vendor site-packages dist-packages venv "
-                "__pycache__ __pypackages__ *.egg-info *.dist-info"},
-    {PRIVATE(ST_SKIP_CREDENTIALS), RULES, .folders = "credentials secrets"},
+    {PRIVATE(ST_SKIP_DEPENDENCY), RULES, .folders = ST_DEPENDENCY_FOLDERS},
+    {PRIVATE(ST_SKIP_CREDENTIALS), RULES, .folders = ST_CREDENTIAL_FOLDERS},
     {PRIVATE(ST_SKIP_REPOSITORY), WHOLE, .folders = "*.git"},
     {GUESSED(ST_SKIP_CREDENTIALS), RULES, ST_NAME_DATA | ST_NAME_UNKNOWN, .but_fact = EVER_SHARED,
      .words = LOGIN_WORDS " *token *secret *secrets *password *passwords *credential *credentials "
@@ -504,10 +502,13 @@ bool st_path_is_kept_from_git(const char *path, const char *reason)
                                           ST_SKIP_SESSIONS,
                                           ST_SKIP_SETTINGS,
                                           NULL};
-    return st_text_is_one_of(st_str_of(reason), reasons) ||
+    struct st_str folders = st_str_of(path);
+    bool is_folder = st_take_last(&folders, '/').n == 0;
+    bool has_dependencies =
+        is_folder && st_name_is_one_of(st_take_last(&folders, '/'), ST_DEPENDENCY_FOLDERS);
+    return st_text_is_one_of(st_str_of(reason), reasons) || has_dependencies ||
            st_name_is_one_of(st_name_of_path(path), ST_CLIENT_SETTINGS) ||
            st_patterns_cover(PRIVATE_DOT_PATHS, st_str_of(path), false) ||
-           st_name_is_one_of(st_str_of(path), ".venv/ */.venv/ */node_modules/") ||
            st_path_is_named_like_credentials(path);
 }
 

@@ -2,7 +2,11 @@
 #ifndef ST_UNPUBLISHED_NAMES_H
 #define ST_UNPUBLISHED_NAMES_H
 
-#define ST_LOGIN_FOLDERS ".ssh .gnupg .aws .kube"
+#define ST_DEPENDENCY_FOLDERS                                                                      \
+    "node_modules bower_components jspm_packages vendor site-packages dist-packages venv .venv "   \
+    "__pycache__ __pypackages__ *.egg-info *.dist-info"
+#define ST_CREDENTIAL_FOLDERS "credentials secrets"
+#define ST_LOGIN_FOLDERS      ".ssh .gnupg .aws .kube"
 /* These belong to one machine or person, and often have a login. */
 #define ST_CLIENT_SETTINGS                                                                         \
     "openclaw.json clawdbot.json moltbot.json claude_desktop_config.json mcp.json *.mcp.json "     \

@@ -31,8 +31,11 @@
 #define DOT_FOLDER_NAMES_MAX 2000
 
 /* A backup may run before Strata has seen a new file, so the usual names are ignored in advance. */
-#define USUAL_NAMES         ".env node_modules " ST_LOGIN_FOLDERS " " ST_CLIENT_SETTINGS
-#define NAMES_WITHOUT_HOOKS USUAL_NAMES " " ST_CREDENTIAL_FILES " " ST_ENVIRONMENT_FILES
+#define USUAL_NAMES ".env " ST_DEPENDENCY_FOLDERS " " ST_LOGIN_FOLDERS " " ST_CLIENT_SETTINGS
+#define NAMES_WITHOUT_HOOKS                                                                        \
+    USUAL_NAMES " " ST_CREDENTIAL_FILES " " ST_ENVIRONMENT_FILES " " ST_CREDENTIAL_FOLDERS         \
+                " *token.json tokens.json *credentials.json client_secret*.json auth.json "        \
+                "auth-profiles.json"
 
 enum name_kind { EXCEPTION = 'e', SKIPPED = 's', DOT_FOLDER = 'd' };
 

@@ -48,7 +48,12 @@ publishes_nothing_local() {
     has "$output" "commits can still publish other files"
     if has_hooks; then hasnt "$output" "cannot run Strata's hooks"; else has "$output" "cannot run Strata's hooks"; fi
 
-    for file in later.md other/.env other/node_modules/b.js other/mcp.json; do put a/$file "stays-here in $file"; done
+    for file in later.md other/.env other/node_modules/b.js other/mcp.json other/.venv/b.py other/__pycache__/b.pyc; do
+        put a/$file "stays-here in $file"
+    done
+    if ! has_hooks; then
+        for file in token.json credentials/mail.json other/secrets/bank.md; do put a/$file "stays-here in $file"; done
+    fi
     usual_backup
     git -C hub grep -q 'A note' "$(git -C a branch --show-current)" --
     git -C hub cat-file -e "$(git -C a branch --show-current):.github/ci.yml"
