@@ -28,9 +28,10 @@
 #define ST_GIT_COMMIT_REMEDY                                                                       \
     "take each out of Git with `git rm --cached FILE`, add it to .gitignore, and commit again"
 #define ST_GIT_PUSH_REMEDY                                                                         \
-    "take them out of the unpushed commits, as with `git reset @{upstream}`, and commit again. "   \
-    "If the branch was never pushed, `git branch before && git update-ref -d HEAD` keeps its "     \
-    "commits aside, and begins it anew"
+    "take them out of the unpushed commits, as with `git reset @{upstream} && strata sync`, and "  \
+    "add and commit again. If the branch was never pushed, "                                       \
+    "`git branch before && git update-ref -d HEAD && git reset && strata sync` "                   \
+    "keeps its commits aside, and begins it anew"
 #define ST_GIT_REMEDY_FORMAT                                                                       \
     "remove any secret. For the other files, %s. To allow a file or DIR/, an operator runs `git "  \
     "config --add " ST_GIT_ALLOWED_SETTING " FILE`"

@@ -271,3 +271,21 @@ staged() {
     syncs a
     same "$(staged a)" "MEMORY.md other.md"
 }
+
+@test "the remedy for a refused first push is enough" {
+    git init -q a
+    put a/MEMORY.md '- A note.'
+    put a/.env LOGIN=plain-login
+    git -C a add -A
+    git -C a commit -qm Begin
+    create
+    is_refused ".env is named like credentials" -C a push origin HEAD
+    local remedy
+    remedy=$(grep -o 'git branch before[^`]*' <<<"$output")
+    (cd a && eval "$remedy")
+
+    git -C a add -A
+    git -C a commit -qm Backup
+    git -C a push -q origin HEAD
+    is_not_on_hub plain-login
+}
