@@ -26,7 +26,9 @@
 #define ST_GIT_REFUSED_PUSH   "strata-refused-push"
 
 #define ST_GIT_COMMIT_REMEDY                                                                       \
-    "take each out of Git with `git rm --cached FILE`, add it to .gitignore, and commit again"
+    "run `git rm --cached FILE`, make sure that .gitignore matches the file, and commit again. "   \
+    "If an earlier commit has the file, first copy it out of this folder, because a pull can "     \
+    "then delete it"
 #define ST_GIT_PUSH_REMEDY                                                                         \
     "take them out of the unpushed commits, as with `git reset @{upstream} && strata sync`, and "  \
     "add and commit again. If the branch was never pushed, "                                       \

@@ -373,8 +373,9 @@ static void tell_of_committed(struct ignoring *g, struct st_str names, struct st
             continue;
 
         st_lib_notice(g->s,
-                      "Git has committed %s, and so cannot ignore it; to keep it out of your "
-                      "backups, add it to .gitignore, and run: git rm -r --cached %s",
+                      "Git has committed %s, and so cannot ignore it. To keep it out of your "
+                      "backups, first copy it out of this folder, because a pull can delete it "
+                      "afterwards. Then add it to .gitignore, and run: git rm -r --cached %s",
                       path, st_lib_shell_word(g->s, path));
     }
 }

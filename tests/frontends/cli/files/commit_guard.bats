@@ -245,11 +245,13 @@ staged() {
     git -C a push -q
     try 0 -C a track --except diary
     has "$stderr" "git rm -r --cached diary"
+    has "$stderr" "first copy it out of this folder"
     echo plain-diary >>a/diary/monday.md
     put a/diary/tuesday.md plain-diary
     git -C a add -A
     is_refused "diary/monday.md is excepted" -C a commit -m Backup
     has "$output" "diary/tuesday.md is excepted"
+    has "$output" "first copy it out of this folder"
 }
 
 @test "Strata unstages its own files for an exception or a hold, and stages them again after the hold" {
