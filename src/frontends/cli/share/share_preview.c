@@ -19,6 +19,7 @@
 #include "engine/markdown/queue_file.h"
 #include "engine/privacy/client_homes.h"
 #include "engine/privacy/file_verdict.h"
+#include "engine/privacy/ignore_lines.h"
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/files/git_hooks.h"
 
@@ -703,6 +704,58 @@ static void put_import_warning(struct share *sh)
     cli_line("  and no machine has pulled it yet, all machines may get that change instead.");
 }
 
+/* A negation in a .gitignore outranks info/exclude. Returns the paths that one matches, as keys. */
+static json_t *find_negated(struct share *sh, struct st_git *git, const json_t *files)
+{
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new(), answers = st_buf_new();
+    for (size_t i = 0; i < json_array_size(files); i++) {
+        const char *path = out_json_get(json_array_get(files, i), "file");
+        st_buf_add_text(&paths, "./");
+        st_buf_add_item(&paths, st_text_trim(st_str_of(path), "/"));
+    }
+
+    struct st_pathname git_dir = st_path_in(sh->temp.text, ".git");
+    struct st_git_call call = {ST_GIT_ARGS("--git-dir", git_dir.text, "--work-tree=.",
+                                           "check-ignore", "--no-index", "-vz", "--stdin"),
+                               .dir = sh->root, .input = st_buf_str(&paths), .out = &answers};
+    json_t *negated = json_object();
+    if (paths.n == 0 || st_git_run(git, &call) != ST_OK)
+        return negated;
+
+    for (struct st_str rest = st_buf_str(&answers); rest.n > 0;) {
+        struct st_str source = st_take_until(&rest, '\0');
+        (void)st_take_until(&rest, '\0'); /* the line's number */
+        struct st_str pattern = st_take_until(&rest, '\0');
+        struct st_str path = st_take_until(&rest, '\0');
+        bool is_negation = st_text_starts(pattern, "!") && st_name_is_one_of(source, "*.gitignore");
+        if (is_negation && st_take_text(&path, "./"))
+            (void)json_object_setn_new(negated, path.p, path.n, json_true());
+    }
+    return negated;
+}
+
+static void put_ignored(struct share *sh, struct st_git *git, const json_t *files)
+{
+    json_auto_t *negated = find_negated(sh, git, files), *ignored = json_array();
+    for (size_t i = 0; i < json_array_size(files); i++) {
+        json_t *file = json_array_get(files, i);
+        struct st_str path = st_text_trim(st_str_of(out_json_get(file, "file")), "/");
+        if (json_object_getn(negated, path.p, path.n) == NULL)
+            (void)json_array_append(ignored, file);
+    }
+    put_names(sh, ignored, "Git will ignore these, so backups with Git will lack them");
+
+    if (json_object_size(negated) > 0)
+        cli_line("A line with ! in .gitignore makes Git add these. To prevent that, append these "
+                 "lines to it:");
+    for (void *at = json_object_iter(negated); at != NULL;
+         at = json_object_iter_next(negated, at)) {
+        ST_AUTO(st_buf_release) struct st_buf line = st_buf_new();
+        st_ignore_pattern_add(st_str_of(json_object_iter_key(at)), &line);
+        cli_line("  %s", st_buf_text(&line));
+    }
+}
+
 /* Before the folder has a repository, the temporary one has the same settings. */
 static void put_backups(struct share *sh)
 {
@@ -726,7 +779,7 @@ static void put_backups(struct share *sh)
     }
 
     if (!sh->has_clients)
-        put_names(sh, lacking, "Git will ignore these, so backups with Git will lack them");
+        put_ignored(sh, &git, lacking);
     put_names(
         sh, committed,
         "Git has committed these; if a remote branch has them, commits publish their changes");

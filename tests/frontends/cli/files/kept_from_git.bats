@@ -178,3 +178,15 @@ pull_spares_exception() { # pull_spares_exception PULL-OPTION...
     git -C a cat-file -e '@{upstream}:MEMORY.md'
     is_not_on_hub stays-here
 }
+
+@test "the preview names the lines that a .gitignore with negations needs" {
+    put a/.gitignore '*' '!*/' '!*.md' '!.gitignore'
+    put a/MEMORY.md '- A note.'
+    for file in diary.md private/a.md .env; do put a/$file "stays-here in $file"; done
+    create --except diary.md --except private
+    same "$(grep -A1 'Git will ignore' <<<"$output" | tail -n 1 | xargs)" .env
+    grep -A2 'append these lines' <<<"$output" | tail -n 2 | xargs -n 1 >>a/.gitignore
+    usual_backup
+    git -C a cat-file -e '@{upstream}:MEMORY.md'
+    is_not_on_hub stays-here
+}
