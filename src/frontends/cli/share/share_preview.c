@@ -790,6 +790,7 @@ static void put_backups(struct share *sh)
         cli_line("Git cannot run Strata's hooks here, so only the files that it ignores stay out "
                  "of commits.");
         cli_line("  A commit can publish a secret in any other file.");
+        cli_line("  A pull overwrites an ignored file if someone else has committed its path.");
     }
 }
 

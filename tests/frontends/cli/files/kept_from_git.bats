@@ -46,6 +46,7 @@ publishes_nothing_local() {
     create --except private --except health.md --except later.md
     has "$output" "backups with Git will lack them"
     has "$output" "commits can still publish other files"
+    has_hooks || has "$output" "A pull overwrites an ignored file"
     if has_hooks; then hasnt "$output" "cannot run Strata's hooks"; else has "$output" "cannot run Strata's hooks"; fi
 
     for file in later.md other/.env other/node_modules/b.js other/mcp.json other/.venv/b.py other/__pycache__/b.pyc; do
