@@ -125,7 +125,7 @@ static const struct privacy_rule rules[] = {
     {PRIVATE(ST_SKIP_ADOPTED), RULES, .fact = ST_IS_IGNORED_ELSEWHERE, .but_fact = ST_IS_SHARED_ALREADY},
     {GUESSED(ST_SKIP_FORMER_RULE), RULES, .fact = ST_WAS_IGNORED, .but_fact = ST_IS_SHARED_ALREADY},
     {GUESSED(ST_SKIP_CREDENTIALS), RULES, ST_NAME_DATA | ST_NAME_UNKNOWN, .folders = "token tokens " LOGIN_WORDS,
-     .but_fact = EVER_SHARED},
+     .but_fact = EVER_SHARED, .but_names = "colors.json colours.json spacing.json typography.json"},
 
     /* The parts of a client's folder, which client_homes.c lists. */
     {PRIVATE(ST_SKIP_SESSIONS), DIRECTORIES, .part = ST_HOME_PART_SESSIONS},

@@ -253,6 +253,10 @@ static enum label label_of(struct st_str before, struct st_str word)
                                 "spreadsheet", "obj", "parent")))
         return LABEL_NONE;
 
+    /* A wiki's pages have such ids. But a node's key is a secret, and so is a variable such as NODE_TOKEN. */
+    if (is_token && !st_is_upper(word.p[1]) && st_text_is_one_of(kind, WORDS("node", "wiki")))
+        return LABEL_NONE;
+
     bool is_of_variable = st_is_upper(word.p[1]) && st_str_equal(gap, ST_STR("_"));
     bool is_of_login = st_text_is_one_of(kind, WORDS("api", "secret", "private", "access", "auth",
                                                      "app", "admin", "master", "encryption"));

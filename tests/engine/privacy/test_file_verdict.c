@@ -125,7 +125,7 @@ static void test_names(void **state)
          "tokens/gmail.json|x/Keys/openai.txt|secret/x.json|auth/deep/state.json",
          CREDENTIALS, CREDENTIALS},
         {"auth.md|token-notes.md|monkey.txt|authors.csv|tokenizer.json|secretary.csv|"
-         "auth/|auth/README.md|design-tokens/a.json",
+         "auth/|auth/README.md|design-tokens/a.json|ui/tokens/colors.json",
          SHARED, SHARED},
         {"design-tokens.json|x/designTokens.json|color_tokens.json|design-tokens.dark.yaml", SHARED,
          SHARED},

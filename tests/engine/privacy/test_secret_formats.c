@@ -189,6 +189,8 @@ static const char *const harmless[] = {
     "the report has doc_token: <a27>",
     "{\"folderToken\": \"<a27>\"}",
     "spreadsheet_token=<a27>",
+    "node_token: <a27>",
+    "wiki_token: <a27>",
     "Token mint: <a44>",
     "the token mint is <a44>",
     /* links to pictures */
