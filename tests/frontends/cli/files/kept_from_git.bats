@@ -185,6 +185,7 @@ pull_spares_exception() { # pull_spares_exception PULL-OPTION...
     put a/MEMORY.md '- A note.'
     for file in diary.md private/a.md .env; do put a/$file "stays-here in $file"; done
     create --except diary.md --except private
+    output=${output//$'\r'/}
     same "$(grep -A1 'Git will ignore' <<<"$output" | tail -n 1 | xargs)" .env
     grep -A2 'append these lines' <<<"$output" | tail -n 2 | xargs -n 1 >>a/.gitignore
     usual_backup
