@@ -15,7 +15,10 @@ has_hooks() {
         git -C a -c hook.a.event=pre-push -c hook.a.command=: hook list pre-push >/dev/null 2>&1
 }
 
+# All tests of a file have the same global configuration, so this one gets a copy.
 use_hooks_path() {
+    cp "$GIT_CONFIG_GLOBAL" "$TOP/gitconfig"
+    export GIT_CONFIG_GLOBAL=$TOP/gitconfig
     git config --global core.hooksPath "$TOP/hooks"
 }
 
