@@ -1,7 +1,6 @@
 /* file_verdict.c - the rules, and how they are read. See file_verdict.h. */
 #include "engine/privacy/file_verdict.h"
 
-#include "base/util/text_scan.h"
 #include "engine/privacy/unpublished_names.h"
 
 /* No record can have a longer path, so such a file stays here anyway. Bytes. */
@@ -495,19 +494,16 @@ bool st_path_is_named_like_credentials(const char *path)
 
 bool st_path_is_kept_from_git(const char *path, const char *reason)
 {
-    static const char *const reasons[] = {ST_SKIP_EXCLUDED,
-                                          ST_SKIP_ADOPTED,
-                                          ST_SKIP_DEPENDENCY,
-                                          ST_SKIP_COPY,
-                                          ST_SKIP_SESSIONS,
-                                          ST_SKIP_SETTINGS,
-                                          NULL};
-    struct st_str folders = st_str_of(path);
-    bool is_folder = st_take_last(&folders, '/').n == 0;
-    bool has_dependencies =
-        is_folder && st_name_is_one_of(st_take_last(&folders, '/'), ST_DEPENDENCY_FOLDERS);
-    return st_text_is_one_of(st_str_of(reason), reasons) || has_dependencies ||
-           st_name_is_one_of(st_name_of_path(path), ST_CLIENT_SETTINGS) ||
+    static const char *const reasons[] = {ST_SKIP_EXCLUDED, ST_SKIP_ADOPTED,  ST_SKIP_DEPENDENCY,
+                                          ST_SKIP_COPY,     ST_SKIP_SESSIONS, ST_SKIP_SETTINGS};
+    for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++)
+        if (st_str_equal(st_str_of(reason), st_str_of(reasons[i])))
+            return true;
+
+    struct st_str name = st_name_of_path(path);
+    bool is_folder = name.n > 0 && name.p[name.n] == '/';
+    bool has_dependencies = is_folder && st_name_is_one_of(name, ST_DEPENDENCY_FOLDERS);
+    return has_dependencies || st_name_is_one_of(name, ST_CLIENT_SETTINGS) ||
            st_patterns_cover(PRIVATE_DOT_PATHS, st_str_of(path), false) ||
            st_path_is_named_like_credentials(path);
 }
