@@ -113,6 +113,7 @@ fourth_week() {
     put a/.claude/CLAUDE.md 'Be brief.'
     for machine in a b; do
         share_clients $machine
+        in_claude $machine track projects/
         mkdir -p $machine/.claude/{skills,linked/memory}
         start_service $machine
     done

@@ -92,7 +92,7 @@ remove_much() {
     echo '- later' >>a/n.md
     on a status
     header=$(grep -rho '{"op":"save"[^}]*}' a/.git/strata/log | tail -1)
-    [[ $(jq -r '"\(.at | length): \(.v)"' <<<"$header") =~ ^1:\ 2\ 1\ 0\ [0-9a-f]{16}\ typed$ ]]
+    [[ $(jq -r '"\(.at | length): \(.v)"' <<<"$header") =~ ^1:\ 3\ 1\ 0\ [0-9a-f]{16}\ typed$ ]]
     on a archive --older-than 0
     grep -rqF "$header" a/.git/strata/snapshot*
 }

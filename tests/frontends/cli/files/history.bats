@@ -201,7 +201,7 @@ revert_to_save() { # revert_to_save FILE REPLICA
     has "$(on $A log menu.txt)" 'caf\xe9'
 
     echo menu.txt >$A/.gitignore
-    has "$(on $A track 2>&1)" 'still'
+    has "$(on $A pending 2>&1)" 'menu.txt'
     try 0 -C $A track --shared --json
     json '.data.files[] | select(.file == "menu.txt") | has("left_out") | not'
 }
