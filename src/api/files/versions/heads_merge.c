@@ -318,10 +318,6 @@ static struct st_merge_sides sides_of(struct st_saves *h, struct st_save_set set
     sides.list = st_arena_take(&h->arena, heads.count * sizeof *sides.list);
     st_saves_check(h, sides.list != NULL ? ST_OK : ST_NO_MEMORY);
 
-    /* The lines of all sides together are the longest text, and st_saves_keep() lets the others share its bytes. */
-    if (heads.count > 1)
-        (void)st_saves_lines(h, set);
-
     uint64_t outer_rules = h->rules;
     h->rules = sides.rules;
     struct st_save_set earlier = ST_NO_SAVES;

@@ -59,16 +59,10 @@ static struct st_str keep_text(struct st_saves *h, struct st_str text)
     return copy != NULL ? (struct st_str){copy, text.n} : ST_STR("");
 }
 
-/* Each version of a log is the start of the next. So a text shares the bytes of a longer one where it can. */
 struct st_str st_saves_keep(struct st_saves *h, struct st_buf *text)
 {
-    struct st_str kept = {h->longest.p, text->n};
-    bool is_start = text->n > 0 && text->n <= h->longest.n && memcmp(kept.p, text->p, text->n) == 0;
     st_saves_check(h, text->failed ? ST_NO_MEMORY : ST_OK);
-    if (!is_start)
-        kept = keep_text(h, st_buf_str(text));
-    if (kept.n > h->longest.n)
-        h->longest = kept;
+    struct st_str kept = keep_text(h, st_buf_str(text));
     st_buf_release(text);
     return kept;
 }

@@ -76,7 +76,6 @@ struct st_saves {
     struct st_merged_set *merged; /* see heads_merge.c */
     uint64_t rules;               /* of the merge whose base is being sought; else 0 */
     bool lacks_base;              /* the last st_saves_merge() needed a dropped text */
-    struct st_str longest;        /* of the kept texts */
     struct st_arena arena;
     struct st_save nothing; /* stands in for a save after an error */
     enum st_code code;
