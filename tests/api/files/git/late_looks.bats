@@ -50,6 +50,7 @@ web_edits() { # web_edits SED
     git -C a config strata.allowCommit diary.md
     for line in '- zebra' '- harmless'; do
         put a/diary.md "$line"
+        git -C a add -f diary.md
         commit a
     done
     echo '- more' >>a/diary.md

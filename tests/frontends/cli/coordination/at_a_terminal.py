@@ -63,6 +63,8 @@ def ready(*keys: str) -> tuple[tuple[str, str], ...]:
     return tuple(("file ready", key) for key in keys)
 
 
+# A reader that has yet to handle its stop signal takes a byte of what is typed. So the next keys wait for the stop.
+AWAIT_STOP = "!until grep -q State:.T /proc/$(cat id)/status; do :; done"
 ONLY_LOCK, ALL = (LOCK,), (LOCK, ONCE, SPEND)
 BRIEF_LOCK = "strata lock k --ttl 3s --"
 CASES = [
@@ -116,7 +118,7 @@ CASES = [
     Case("kill -9 of the job", "{w} sh -c 'echo $$ >id; idle' & await ready; kill -9 %1; wait; gone $(<id); echo gone >seen"),
     # job control
     Case("Ctrl-Z and fg", "{w} sh -c 'echo $$ >id; : >ready; read a; echo $a >>seen'",
-         (*ready(CTRL_Z), ("screen Stopped", "until grep -q State:.T /proc/$(<id)/status; do :; done; echo shell >seen; fg\nback\n")), ALL),
+         (*ready(CTRL_Z), ("screen Stopped", AWAIT_STOP), ("file id", "echo shell >seen; fg\nback\n")), ALL),
     Case("Ctrl-Z and bg", "{w} python3 -c 'import os\nopen(\"ready\", \"w\")\nwhile not os.path.exists(\"go\"): os.sched_yield()'",
          (*ready(CTRL_Z), ("screen Stopped", "bg; : >go; wait %1; echo $? >seen\n"))),
     Case("a command that suspends itself", "{w} sh -c 'kill -TSTP $$; echo command >>seen'",
