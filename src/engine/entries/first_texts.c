@@ -7,6 +7,8 @@
  */
 #include "engine/entries/merging.h"
 
+#include <ctype.h>
+
 /* Front matter is merged by its keys, and needs no base. */
 static const struct st_node *first_line(const struct st_entries *tree)
 {
@@ -165,18 +167,42 @@ struct st_str st_make_up_base(struct st_merging *m, bool *are_alike)
     return base;
 }
 
+/* "# Monday" and "# Notes of Monday" name one note. */
+static bool is_shorter_title(const struct st_node *own, const struct st_node *title)
+{
+    if (own == NULL || title == NULL || own->rank != ST_RANK_TITLE || title->rank != ST_RANK_TITLE)
+        return false;
+
+    struct st_str words = st_text_trim(own->head, "# \t\n");
+    const char *found = memmem(title->head.p, title->head.n, words.p, words.n);
+    if (found == NULL || words.n == 0 || own->head.n >= title->head.n)
+        return false;
+
+    /* "# Run 1" is no part of "# Run 12". */
+    const char *end = title->head.p + title->head.n;
+    bool begins_word = found == title->head.p || !isalnum((unsigned char)found[-1]);
+    return begins_word && (found + words.n == end || !isalnum((unsigned char)found[words.n]));
+}
+
 struct st_str st_with_title_of_other(struct st_merging *m, int side)
 {
     const struct st_node *own = first_line(&m->trees[side]);
     const struct st_node *title = first_line(&m->trees[st_other_side(side)]);
     struct st_str text = m->trees[side].root->source;
+    ST_AUTO(st_buf_release) struct st_buf titled = st_buf_new();
+    if (m->input->rules >= ST_RULES_THIRD && is_shorter_title(own, title)) {
+        st_buf_add_str(&titled, st_take_front(&text, (size_t)(own->head.p - text.p)));
+        st_buf_add_str(&titled, title->head);
+        st_buf_add_str(&titled, st_text_from(text, own->head.n));
+        return st_merging_keep(m, &titled);
+    }
+
     bool lacks_title = own != NULL && title != NULL && title->rank == ST_RANK_TITLE;
     for (const struct st_node *node = own; node != NULL; node = node->next)
         lacks_title = lacks_title && node->rank != ST_RANK_TITLE;
     if (!lacks_title)
         return ST_STR("");
 
-    ST_AUTO(st_buf_release) struct st_buf titled = st_buf_new();
     st_buf_add_str(&titled, st_take_front(&text, (size_t)(own->lead.p - text.p)));
     st_buf_add_str(&titled, title->head);
     if (own->lead.n == 0 && title->first != NULL && !title->first->is_separated)

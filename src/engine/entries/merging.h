@@ -241,8 +241,8 @@ bool st_clashes_describe(struct st_merging *m, struct st_merged *out);
  * may be two versions of one text, which the merge can only guess at. */
 struct st_str st_make_up_base(struct st_merging *m, bool *are_alike);
 
-/* A note that was begun with `>>` has no title, and its lines belong below the other side's. Returns the
- * side's text with that title; empty: it needs none. */
+/* A note that was begun with `>>` has no title, and its lines belong below the other side's. So do those
+ * below a part of that title. Returns the side's text with that title; empty: it needs none. */
 struct st_str st_with_title_of_other(struct st_merging *m, int side);
 
 /* --- templates.c ------------------------------------------------------------------------------ */

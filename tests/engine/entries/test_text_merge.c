@@ -260,6 +260,10 @@ static void test_notes_from_one_template(void **state)
         {"", "# D|### Q|#### L|- a|# N|- ", "# D|### Q|#### L|- |# N|- b",
          "# D|### Q|#### L|- a|# N|- b", ""},
         {"", "## T|## N|### M|- a", "## T|## N|### M|- b", "## T|## N|### M|- a|- b", ""},
+        {"", "# Monday|## T|- a|## N", "# Notes of Monday|## T|## N|- b",
+         "# Notes of Monday|## T|- a|## N|- b", ""},
+        {"", "# Monday, 4 May|## T|- a|## N", "# Monday|## T|- b|## N",
+         "# Monday, 4 May|## T|- a|- b|## N", ""},
         /* What the template has in a section appears once. */
         {"", "## T|Why?||- a|## N", "## T|Why?||- b|## N", "## T|Why?||- a||- b|## N", ""},
         {"", "## T|- a||```q|x|```|## N", "## T|- b||```q|x|```|## N",
