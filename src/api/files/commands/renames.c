@@ -37,6 +37,13 @@ static int note_last_deletion(void *arg, const strata_event *e)
     return st_text_starts(st_str_of(e->value), ST_PRESENCE_DELETED);
 }
 
+static int note_first_deletion(void *first_ms, const strata_event *e)
+{
+    if (e->kind == STRATA_ADD && st_text_starts(st_str_of(e->value), ST_PRESENCE_DELETED))
+        *(uint64_t *)first_ms = e->time_ms;
+    return 0;
+}
+
 /* The deleted lines are those of a save, or of the merge from which a save has started. Empty: none has them. */
 static struct st_save_set find_deleted_saves(struct st_saves *h,
                                              const struct st_file_presence *deletion)
@@ -57,7 +64,10 @@ static int add_if_readable(strata *s, struct st_file_entry *e, struct st_renames
 {
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
     struct st_file_presence deletion = {0};
+    uint64_t first_ms = 0;
     int code = st_tracked_look(&t);
+    if (code == STRATA_OK)
+        code = st_recent_history(s, t.entity, ST_DOCUMENT_PRESENCE, note_first_deletion, &first_ms);
     if (code == STRATA_OK)
         code = st_recent_history(s, t.entity, ST_DOCUMENT_PRESENCE, note_last_deletion, &deletion);
     if (code == STRATA_OK)
@@ -74,10 +84,15 @@ static int add_if_readable(strata *s, struct st_file_entry *e, struct st_renames
 
     /* A file that was written together with the text is its sibling, and one nearer to the deletion its copy. */
     uint64_t halfway_ms = (heads.list[heads.count - 1]->time.ms + deletion.deleted_ms) / 2;
+    uint64_t since_ms = MAX(halfway_ms, deletion.deleted_ms - COPY_AGE_MS_MAX);
+
+    /* An answer deletes the old name again, and a late edit may bring it back. The new name dates from the first time. */
+    if (first_ms < deletion.deleted_ms)
+        since_ms = first_ms - COPY_AGE_MS_MAX;
     struct st_rename rename = {.from = st_arena_text(&all->arena, st_str_of(e->path)),
                                .base = {st_arena_text(&all->arena, base), base.n},
                                .gone_folder_count = deletion.gone_folder_count,
-                               .since_ms = MAX(halfway_ms, deletion.deleted_ms - COPY_AGE_MS_MAX)};
+                               .since_ms = since_ms};
     if (rename.from == NULL || rename.base.p == NULL ||
         !st_grow(&all->list, &all->cap, all->count + 1, sizeof *all->list))
         return st_lib_end_with(s, ST_NO_MEMORY);

@@ -79,6 +79,18 @@ item() {
     [ ! -e b/notes ]
 }
 
+@test "an edit that the answer has not seen follows the note too" {
+    echo '- from b' >>b/other.md
+    mv a/other.md a/new.md
+    syncs a b a
+    echo '- again from b' >>b/other.md
+    answer a move
+    syncs a b a
+    has "$(titles a)" 'other.md -> new.md'
+    answer a move
+    text_is a/new.md '# other|- first of other|- second of other|- third of other|- from b|- again from b'
+}
+
 @test "both names can stay" {
     echo '- from b' | tee -a b/notes/gaps.md >>b/notes/plans.md
     mv a/notes a/docs
