@@ -221,6 +221,8 @@ static void test_dropped_lines_are_listed(void **state)
          "on pi"},
         {"top\nidle\nall is well\npaid\n", NULL, "top\nidle\nall is well\ntea\n", "paid"},
         {"new\ntop\nidle\npaid\n", NULL, "new\ntop\nidle\ntea\n", "paid"},
+        {"top\nidle\n- Phone: 555 0100\n", NULL, "top\nidle\n- Phone: 555 0199\n", "0100"},
+        {"top\nidle\n- [x] pay\n", NULL, "top\nidle\n- [ ] pay\n", "[x] pay"},
         /* What it seems to have of a later change proves nothing about an earlier one. */
         {"top\nidle\npaid\n", "top\nidle\npaid\nthe job has run on pi\n",
          "top\nidle\nthe job has run on box\n", "paid"},
@@ -272,7 +274,26 @@ static void test_line_of_a_missed_merge_is_listed(void **state)
     assert_true(is_listed("on pi"));
 }
 
+/* The writer adds to the text in its memory, so each save lacks the arrived line. */
+static void test_writer_that_never_reads_again(void **state)
+{
+    (void)state;
+    static const char *const entries[] = {"tea", "jam", "rice", "soap", "milk", "figs", "oil"};
+    char text[512] = "top\nidle\n";
+    share(text);
+    arrives("top\nidle\npaid\n");
+    for (size_t i = 0; i < 3 * ST_CHANGES_MAX; i++) {
+        snprintf(text + strlen(text), sizeof text - strlen(text), "%s %zu\n", entries[i % 7], i);
+        saves(text);
+        file_must_have(world_path(B "/M.md"), "paid\n");
+    }
+}
+
 /* --- new notes and offers --------------------------------------------------------------------- */
+
+#define SENTENCE                                                                                   \
+    "Ida and her brother have run the bakery by the old harbour since they came back.\n"
+#define LONG_TEXT SENTENCE SENTENCE SENTENCE SENTENCE SENTENCE SENTENCE SENTENCE SENTENCE
 
 static void test_new_notes(void **state)
 {
@@ -292,16 +313,22 @@ static void test_new_notes(void **state)
          "offer", "- no nuts\n"},
         {"# Ida\n- met at work\n- no nuts\n", "# Ida\n- met at work\n- no nuts\n- likes tea\n",
          "# Ida\n- met at work\n- has a dog\n", "offer", "- no nuts\n"},
+        {"# Ida\n- Fact: no nuts\n", NULL, "# Ida\n- Fact: has a dog\n", "offer", "no nuts"},
+        {"a person\n- Fact: no nuts\n- Fact: no fish\n", NULL, "a person\n- Fact: has a dog\n",
+         "offer", "no nuts"},
         /* These are edits. */
+        {LONG_TEXT "- no nuts\n", NULL, LONG_TEXT "- has a dog\n", "", NULL},
         {"# Ida\n- no nuts\n", NULL, "# Ida\n- no nuts\n- has a dog\n", "", NULL},
         {"# Ida\n- no nuts\n- likes tea\n", NULL, "# Ida\n- no nuts\n", "", NULL},
         {"# Ida\n- comes on Monday\n", NULL, "# Ida\n- comes on Friday\n", "", NULL},
-        {"# Ida\nStatus: invited\n", NULL, "# Ida\nStatus: has declined twice\n", "", NULL},
+        {"a person\nStatus: invited\n", NULL, "a person\nStatus: has declined twice\n", "", NULL},
     };
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         share(rows[i].first);
-        if (rows[i].grown != NULL)
-            arrives(rows[i].grown);
+        if (rows[i].grown != NULL) {
+            file_put_text(world_path(A "/M.md"), rows[i].grown);
+            receive(B, A);
+        }
         saves(rows[i].saved);
         assert_string_equal(item(), rows[i].item);
         if (rows[i].offered == NULL)
@@ -311,10 +338,20 @@ static void test_new_notes(void **state)
         ok(s, st_offer_accept(s, "M.md"));
         strata_close(s);
         file_must_have(world_path(B "/M.md"), rows[i].offered);
-        file_must_have(world_path(B "/M.md"), "- has a dog\n");
+        file_must_have(world_path(B "/M.md"), "has a dog\n");
         assert_int_equal(file_has(world_path(B "/M.md"), "likes tea"),
                          i == 0 || rows[i].grown != NULL);
     }
+}
+
+static void test_old_note_may_be_replaced(void **state)
+{
+    (void)state;
+    share("# Ida\n- no nuts\n");
+    world_clock_ms += 2 * DAY_MS;
+    saves("# Ida\n- has a dog\n");
+    assert_string_equal(item(), "");
+    assert_true(is_listed("no nuts"));
 }
 
 static void test_offer_outlasts_many_saves(void **state)
@@ -549,6 +586,8 @@ int main(void)
         TEST(test_line_beside_a_conflict_is_listed),
         TEST(test_line_of_a_missed_merge_is_listed),
         TEST(test_new_notes),
+        TEST(test_old_note_may_be_replaced),
+        TEST(test_writer_that_never_reads_again),
         TEST(test_offer_outlasts_many_saves),
         TEST(test_arrival_waits_for_a_busy_writer),
         TEST(test_hidden_save_is_not_removed),

@@ -230,24 +230,27 @@ bool st_lines_add_surplus(struct st_str text, struct st_str other, const char *p
     return st_map_release(&counts) && !out->failed;
 }
 
-static bool has_version_of(enum st_format format, struct st_str lines, struct st_str line)
+static bool has_version_of(enum st_format format, struct st_str lines, struct st_str line,
+                           enum st_line_likeness version)
 {
     struct st_str label = st_line_label(line);
     for (size_t i = 0; i < COMPARED_LINES_MAX && lines.n > 0; i++) {
         struct st_str other = st_take_until(&lines, '\n');
         bool has_label = label.n > 0 && st_str_equal(label, st_line_label(other));
-        if (has_label || st_line_likeness(format, line, other) != ST_LINES_DIFFER)
+        enum st_line_likeness by_label = has_label ? ST_LINES_RESEMBLE : ST_LINES_DIFFER;
+        if (by_label >= version || st_line_likeness(format, line, other) >= version)
             return true;
     }
     return false;
 }
 
-bool st_lines_have_own_entry(enum st_format format, struct st_str lines, struct st_str other)
+bool st_lines_have_own_entry(enum st_format format, struct st_str lines, struct st_str other,
+                             enum st_line_likeness version)
 {
     for (struct st_str line; st_line_next(&lines, &line);) {
         struct st_str words = line;
         bool is_entry = st_take_prose_word(&words).n > 0 && line.p[0] != '#';
-        if (is_entry && !has_version_of(format, other, line))
+        if (is_entry && !has_version_of(format, other, line, version))
             return true;
     }
     return false;

@@ -31,7 +31,9 @@ bool st_name_has_date(const char *path);
 /* Appends each line that `text` has more often than `other`, behind the prefix. Skips empty lines. False: out of memory. */
 bool st_lines_add_surplus(struct st_str text, struct st_str other, const char *prefix,
                           struct st_buf *out);
-/* Whether one of the lines is no heading, and resembles none of the other lines. */
-bool st_lines_have_own_entry(enum st_format format, struct st_str lines, struct st_str other);
+/* Whether one of the lines is no heading, and none of the other lines is as like it as `version`. Lines with one label
+ * resemble each other. */
+bool st_lines_have_own_entry(enum st_format format, struct st_str lines, struct st_str other,
+                             enum st_line_likeness version);
 
 #endif

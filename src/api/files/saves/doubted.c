@@ -9,6 +9,7 @@
 #include "api/files/decision/line_likeness.h"
 #include "base/util/hash_map.h"
 #include "engine/markdown/text_edit.h"
+#include "engine/merge/checkboxes.h"
 
 /* Enough of a line to recognise it. Bytes. */
 #define QUOTE_SIZE_MAX 80
@@ -21,16 +22,23 @@ static bool is_doubted(const struct st_new_save *save, const struct st_run *r)
     return r->edit > save->order->seen_edits && !is_own;
 }
 
-/* A line is the same after a tick, with another indentation, or with a comma behind it. */
+/* A line is the same with another indentation, or with a comma behind it. */
 static struct st_str key_of(struct st_str line)
 {
-    return st_line_without_checkbox(st_line_trim(st_line_without_comma(line)));
+    return st_line_trim(st_line_without_comma(line));
 }
+
+/* The scopes of the added lines. A tick loses nothing of a line, but an empty box loses the tick. */
+enum { WHOLE, TICKED };
 
 static void add_keys(struct st_map *keys, struct st_str lines)
 {
-    while (lines.n > 0)
-        *st_map_at(keys, 0, key_of(st_take_until(&lines, '\n'))) = 1;
+    while (lines.n > 0) {
+        struct st_str key = key_of(st_take_until(&lines, '\n'));
+        *st_map_at(keys, WHOLE, key) = 1;
+        if (st_line_checkbox(key) == ST_CHECKBOX_TICKED)
+            *st_map_at(keys, TICKED, st_line_without_checkbox(key)) = 1;
+    }
 }
 
 /* A line that the save adds again, in this file or another, is not lost. */
@@ -38,7 +46,8 @@ static bool loses_line(const struct st_map *added, const struct st_run *r, struc
 {
     for (uint32_t k = lines.first; k <= lines.last; k++) {
         struct st_str key = key_of(st_run_line(r, k));
-        if (key.n > 0 && st_map_get(added, 0, key) == 0)
+        bool is_ticked = st_map_get(added, TICKED, st_line_without_checkbox(key)) != 0;
+        if (key.n > 0 && st_map_get(added, WHOLE, key) == 0 && !is_ticked)
             return true;
     }
     return false;

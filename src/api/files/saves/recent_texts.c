@@ -17,6 +17,11 @@
 
 #include <sys/param.h>
 
+/* A writer that has found a note missing begins its own within this time. */
+#define NEW_NOTE_MS (UINT64_C(24) * 3600 * 1000)
+/* Two new notes seldom have more than this in common, unless their own entries are longer still. Bytes. */
+#define TEMPLATE_SIZE_MAX 600
+
 struct text_search {
     struct st_tracked *t;
     struct st_observation *seen;
@@ -25,7 +30,6 @@ struct text_search {
         after; /* the text after the change that comes next, unless that is the shown one */
     uint64_t after_edits; /* the file has shown so many with that text */
     bool is_first;
-    bool lacks_arrival;
     bool has_missed_merge; /* the writer may have gone on from its own save */
 };
 
@@ -152,13 +156,24 @@ static int compare_new_note(struct text_search *x, struct st_str note, size_t ke
         !st_lines_add_surplus(f->text, f->shown_text, "", &own))
         return st_lib_no_memory(x->t->s);
 
+    size_t kept_size = note.n - MIN(note.n, gone->n);
+    if (kept_size > MAX(gone->n, TEMPLATE_SIZE_MAX))
+        return STRATA_OK;
+
     /* Agents also replace a note that has a history. So if it has changed since, it must only have grown from a short start. */
     bool has_history =
         removed.n > 0 || st_line_count(note) > 2 * ST_ROUTINE_LINES_MAX || has_other_title(f);
-    f->note_gone = st_buf_str(gone);
-    bool has_two_entries = st_lines_have_own_entry(format, f->note_gone, st_buf_str(&own)) &&
-                           st_lines_have_own_entry(format, st_buf_str(&own), f->note_gone);
-    if (has_two_entries && (x->is_first || !has_history))
+    if (has_history && !x->is_first)
+        return STRATA_OK;
+
+    /* The entries of two writers often follow one pattern. So a line that only resembles an entry counts as its new
+     * version only beside an entry that the save has kept, and only for one entry. */
+    struct st_str lacked = st_buf_str(gone), added = st_buf_str(&own);
+    bool may_be_revision = kept_count > 0 && st_line_count(lacked) <= st_line_count(added);
+    enum st_line_likeness version = may_be_revision ? ST_LINES_RESEMBLE : ST_LINE_CORRECTS;
+    f->note_gone = lacked;
+    if (st_lines_have_own_entry(format, lacked, added, version) &&
+        st_lines_have_own_entry(format, added, lacked, version))
         f->note_edits = x->after_edits;
     return STRATA_OK;
 }
@@ -186,7 +201,8 @@ static int go_back(struct text_search *x, struct st_recent_change change, bool *
         add_common_title(x->f, &before);
     struct st_str after = x->is_first ? x->f->shown_text : st_buf_str(&x->after);
     code = judge(x, &before, after, &step);
-    if (code == STRATA_OK && is_no_file(change.before) && change.arrived_ms > ST_ARRIVED_WITH_JOIN)
+    bool is_new_note = is_no_file(change.before) && x->f->time_ms < change.arrived_ms + NEW_NOTE_MS;
+    if (code == STRATA_OK && is_new_note)
         code = compare_new_note(x, after, step.kept_count);
     if (code != STRATA_OK)
         return code;
@@ -206,10 +222,6 @@ static int go_back(struct text_search *x, struct st_recent_change change, bool *
     bool ends_at_save = !is_arrival && is_unclear;
     *goes_on = (!is_seen || is_merge(change)) && !ends_at_save && nearness != ST_NEAR_EQUALS_OLDER;
 
-    bool may_be_unseen = is_no_file(change.before) ? nearness == ST_NEAR_OLDER
-                                                   : !is_seen && nearness != ST_NEAR_BOTH;
-    x->lacks_arrival |= is_arrival && may_be_unseen;
-
     bool is_possible = !is_no_file(change.before) || is_second_daily_note(x, step.kept_count);
     if (is_arrival && is_possible && is_nearer(nearness))
         code = try_text(x, change, &before, &step);
@@ -220,26 +232,6 @@ static int go_back(struct text_search *x, struct st_recent_change change, bool *
     x->after_edits = change.before.edits;
     x->is_first = false;
     return code;
-}
-
-/* To change a heading or set a field drops no entry. If the save lacks no arrival, "pi: idle" can become "pi: working"
- * without being listed. Without memory, it is listed. */
-static bool only_sets_fields(const struct st_file_facts *f)
-{
-    ST_AUTO(st_buf_release) struct st_buf gone = st_buf_new(), own = st_buf_new();
-    if (st_text_has_prefix(f->text, f->shown_text))
-        return true;
-    if (!st_lines_add_surplus(f->shown_text, f->text, "", &gone) ||
-        !st_lines_add_surplus(f->text, f->shown_text, "", &own))
-        return false;
-
-    for (struct st_str rest = st_buf_str(&gone), line; st_line_next(&rest, &line);) {
-        struct st_str label = st_line_label(st_line_trim(line));
-        bool is_set = label.n > 0 && own.n > 0 && memmem(own.p, own.n, label.p, label.n) != NULL;
-        if (!is_set && !st_text_starts(line, "#"))
-            return false;
-    }
-    return true;
 }
 
 int st_tracked_find_nearest(struct st_tracked *t, struct st_observation *seen,
@@ -268,9 +260,6 @@ int st_tracked_find_nearest(struct st_tracked *t, struct st_observation *seen,
     bool goes_on = true;
     for (size_t i = all.change_count; code == STRATA_OK && goes_on && i-- > first;)
         code = go_back(&x, all.changes[i], &goes_on);
-
-    if (f->seen_edits < f->shown.edits && !x.lacks_arrival && only_sets_fields(f))
-        f->seen_edits = f->shown.edits;
 
     /* The holder may have read other files too. So only clear evidence speaks for another writer. */
     bool precedes_turn = f->nearest.verdict != NULL && f->nearest.arrived_ms <= grants.turn_ms;
