@@ -162,7 +162,7 @@ static int compare_new_note(struct text_search *x, struct st_str note, size_t ke
 
     /* Agents also replace a note that has a history. So if it has changed since, it must only have grown from a short start. */
     bool has_history =
-        removed.n > 0 || st_line_count(note) > 2 * ST_ROUTINE_LINES_MAX || has_other_title(f);
+        removed.n > 0 || st_line_count(note) > ST_ROUTINE_LINES_MAX || has_other_title(f);
     if (has_history && !x->is_first)
         return STRATA_OK;
 
