@@ -27,7 +27,8 @@ mv ../number.new {PATH} || exit {CANNOT_WRITE}
 echo "number $((last + 1))"
 """
 # The command stops itself, and then its wrapper is stopped too. So the watchdog has to end the command.
-# The wrapper goes on when the command has become a zombie.
+# The wrapper goes on when the command has become a zombie. A mishap may kill both the wrapper and its watchdog,
+# so the script ends its own process group.
 RESUME = """
 "$@" &
 wrapper=$!
@@ -35,7 +36,8 @@ until pgrep -P $wrapper -r T >/dev/null || ! grep -qs 'State:.[^Z]' /proc/$wrapp
 kill -STOP $wrapper 2>/dev/null
 while pgrep -P $wrapper -r T >/dev/null; do sleep 0.05; done
 kill -CONT $wrapper 2>/dev/null
-wait $wrapper
+wait $wrapper && echo succeeded
+kill -9 0
 """
 
 
@@ -90,7 +92,7 @@ class CountedNumbers:
         lock = (self.world.strata, "--agent", caller.name, *self.lock_words(caller))
         answer = self.world.run(caller.tree, "sh", "-c", RESUME, "-", *lock, "STOP=yes", "sh", "-c", SCRIPT)
         self.tally["stopped"] += "was lost" in answer.err
-        if answer.status == 0:  # the end of a machine's pause has resumed it in time
+        if "succeeded" in answer.out:  # the end of a machine's pause has resumed it in time
             self.note(answer.out)
 
     def check(self) -> None:
