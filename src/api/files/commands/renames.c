@@ -128,6 +128,7 @@ static size_t score_of(const struct st_renames *all, size_t index, const struct 
     return likeness >= LIKENESS_MIN ? 2 * likeness + has_same_name : 0;
 }
 
+/* Notes from one template are all alike. So a file is the new name only of the text that it is most like. */
 static int try_file(strata *s, struct st_file_entry *e, const struct st_map *lines,
                     struct st_renames *all)
 {
@@ -138,13 +139,18 @@ static int try_file(strata *s, struct st_file_entry *e, const struct st_map *lin
         return code;
 
     st_document_text(&t.text, &text);
+    struct st_rename *best = NULL;
+    size_t best_score = 0;
     for (size_t i = 0; i < all->count; i++) {
-        struct st_rename *rename = &all->list[i];
         size_t score = score_of(all, i, lines, e->path, st_buf_str(&text));
-        if (score > rename->score && is_new_since(&t, rename->since_ms)) {
-            rename->score = score;
-            rename->to = e->path;
+        if (score > best_score && is_new_since(&t, all->list[i].since_ms)) {
+            best = &all->list[i];
+            best_score = score;
         }
+    }
+    if (best != NULL && best_score > best->score) {
+        best->score = best_score;
+        best->to = e->path;
     }
     return text.failed ? st_lib_no_memory(s) : STRATA_OK;
 }

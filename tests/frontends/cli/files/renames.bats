@@ -91,6 +91,18 @@ item() {
     text_is a/new.md '# other|- first of other|- second of other|- third of other|- from b|- again from b'
 }
 
+@test "a new name belongs only to the text that it is most like" {
+    put a/ida.md '- a line of the template' '- another line of the template' '- Ida'
+    put a/cy.md '- a line of the template' '- another line of the template' '- Cy'
+    syncs a b
+    echo '- from b' | tee -a b/ida.md >>b/cy.md
+    rm a/ida.md
+    mv a/cy.md a/new.md
+    syncs a b a
+    has "$(titles a)" 'cy.md -> new.md'
+    has "$(titles a)" 'ida.md: deleted on one replica'
+}
+
 @test "both names can stay" {
     echo '- from b' | tee -a b/notes/gaps.md >>b/notes/plans.md
     mv a/notes a/docs
