@@ -138,10 +138,14 @@ void st_tracked_collect_deletion(struct st_tracked *t, const struct st_document 
     st_tracked_add(t, op, &(struct st_buf){0});
 }
 
+/* A stash takes the file back to a commit, and its pop may remove it again. The user has seen the text before the stash. */
 int st_tracked_delete(struct st_tracked *t)
 {
     struct st_shown shown;
-    return st_tracked_delete_version(t, st_tracked_base(t, &shown) ? shown.edits : t->now.edits);
+    uint64_t edits = st_tracked_base(t, &shown) ? shown.edits : t->now.edits;
+    uint64_t earlier = t->e->file.held ? t->e->file.edits_before_hold : 0;
+    return st_tracked_delete_version(t,
+                                     earlier > edits && earlier <= t->now.edits ? earlier : edits);
 }
 
 int st_tracked_delete_version(struct st_tracked *t, uint64_t edits)

@@ -237,6 +237,20 @@ stop_in_rebase() {
     done
 }
 
+@test "a rename that is stashed and popped does not bring the old name back" {
+    share_notes
+    echo '- rent' >>a/notes.md
+    exchange
+    git -C a mv notes.md list.md
+    git -C a stash -q
+    strata -C a status
+    git -C a stash pop -q
+    exchange
+    [ ! -e b/notes.md ]
+    grep -q rent b/list.md
+    nobody_asks
+}
+
 @test "a popped stash does not bring back a file that another machine has deleted" {
     share_notes
     put a/new.md '- milk'
