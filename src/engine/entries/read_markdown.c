@@ -89,7 +89,8 @@ static struct st_str take_front_matter(struct st_str *text, uint64_t rules)
 
     const char *start = rest.p;
     while (st_line_next(&rest, &line)) {
-        if (!is_front_matter_fence(line))
+        bool ends_yaml = rules >= ST_RULES_THIRD && st_str_equal(line, ST_STR("..."));
+        if (!is_front_matter_fence(line) && !ends_yaml)
             continue;
 
         struct st_str yaml = {start, (size_t)(line.p - start)};

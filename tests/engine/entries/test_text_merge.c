@@ -345,6 +345,7 @@ static void test_front_matter_may_have_any_keys(void **state)
          "---|my tags:|- a|due on: 1|---|x", ""},
         {"", "---|created: " AT("09") "|---|a", "---|created: " AT("08") "|---|b",
          "---|created: " AT("09") "|---|a|b", ""},
+        {"---|k: 0|...|a", "---|k: 1|...|a", "---|k: 2|...|a", "---|k: 2|...|a", "<k: 1 / k: 2>"},
         /* Prose between two rules is none. */
         {"---|Ida said: no|a||b|---|c", "---|Ida said: no|x||b|---|c",
          "---|Ida said: no|a||y|---|c", "---|Ida said: no|x||y|---|c", ""},
