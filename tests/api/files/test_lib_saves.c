@@ -1,6 +1,7 @@
 /* test_lib_saves.c - saves without hooks, kills, and the names that a tracked directory skips. */
 #include "support/file_tools.h"
 
+#include "api/files/decision/nearest_text.h"
 #include "api/files/saves/arrivals.h"
 #include "api/internal/front_files.h"
 #include "base/util/text_scan.h"
@@ -123,8 +124,8 @@ static void test_guesses(void **state)
         {"top\nbusy\n", NULL, "top\nidle\n", NULL, 1, "", NULL},
         {"top\nidle\npaid\n", "top\nidle\npaid\nsent\n", "top\nidle\n", NULL, 1, "", NULL},
         {"top\nbusy\n", NULL, "top\nfailed\ntea\n", NULL, 1, "", NULL},
-        /* The writer has seen the last arrival, and so all. */
-        {"top\nidle\npaid\n", "top\nidle\npaid\nsent\n", "top\nidle\nsent\ntea\n", NULL, 0, "",
+        /* The writer has probably seen the last arrival, and so all. But one line may be chance. */
+        {"top\nidle\npaid\n", "top\nidle\npaid\nsent\n", "top\nidle\nsent\ntea\n", NULL, 1, "",
          NULL},
         {"top\nidle\n- [ ] pay the rent\n", NULL, "top\nidle\n- [x] pay the rent\n", NULL, 0, "",
          NULL},
@@ -253,6 +254,21 @@ static void test_line_of_an_old_arrival_is_listed(void **state)
     assert_true(is_listed("paid"));
 }
 
+static void test_many_later_lines_prove_a_read(void **state)
+{
+    (void)state;
+    for (int count = ST_ROUTINE_LINES_MAX; count <= ST_ROUTINE_LINES_MAX + 1; count++) {
+        char text[512] = "paid\ntop\nidle\n";
+        share("top\nidle\n");
+        arrives(text);
+        for (int i = 1; i < count; i++) /* all "ok" count as one more line */
+            snprintf(text + strlen(text), sizeof text - strlen(text), "job %d\nok\n", i);
+        arrives(text);
+        saves(text + strlen("paid\n"));
+        assert_int_equal(is_listed("paid"), count == ST_ROUTINE_LINES_MAX);
+    }
+}
+
 static void test_line_beside_a_conflict_is_listed(void **state)
 {
     (void)state;
@@ -316,6 +332,10 @@ static void test_new_notes(void **state)
         {"# Ida\n- Fact: no nuts\n", NULL, "# Ida\n- Fact: has a dog\n", "offer", "no nuts"},
         {"a person\n- Fact: no nuts\n- Fact: no fish\n", NULL, "a person\n- Fact: has a dog\n",
          "offer", "no nuts"},
+        {"# Ida\n## Facts\n- no nuts\n## Pets\n", NULL, "# Ida\n## Facts\n## Pets\n", "offer",
+         "no nuts"},
+        {"# Ida\n- no nuts\n", "# Ida\n- no nuts\n- likes tea\n",
+         "# Ida\n- has a dog\n- likes tea\n", "offer", "no nuts"},
         /* These are edits. */
         {LONG_TEXT "- no nuts\n", NULL, LONG_TEXT "- has a dog\n", "", NULL},
         {"# Ida\n- no nuts\n", NULL, "# Ida\n- no nuts\n- has a dog\n", "", NULL},
@@ -338,7 +358,8 @@ static void test_new_notes(void **state)
         ok(s, st_offer_accept(s, "M.md"));
         strata_close(s);
         file_must_have(world_path(B "/M.md"), rows[i].offered);
-        file_must_have(world_path(B "/M.md"), "has a dog\n");
+        assert_int_equal(file_has(world_path(B "/M.md"), "has a dog"),
+                         strstr(rows[i].saved, "has a dog") != NULL);
         assert_int_equal(file_has(world_path(B "/M.md"), "likes tea"),
                          i == 0 || rows[i].grown != NULL);
     }
@@ -352,6 +373,39 @@ static void test_old_note_may_be_replaced(void **state)
     saves("# Ida\n- has a dog\n");
     assert_string_equal(item(), "");
     assert_true(is_listed("no nuts"));
+}
+
+static void test_offer_grows_with_each_arrival(void **state)
+{
+    (void)state;
+    static const char *const lines[] = {"paid", "sent", "read", "done"};
+    share("top\nidle\n");
+    for (size_t i = 0; i < 4; i++) {
+        receive(A, B);
+        world_run("echo %s >>" A "/M.md", lines[i]);
+        receive(B, A);
+        saves("tea\ntop\nidle\n");
+    }
+
+    strata *s = world_open(B, "ann");
+    ok(s, st_offer_accept(s, "M.md"));
+    strata_close(s);
+    for (size_t i = 0; i < 4; i++)
+        file_must_have(world_path(B "/M.md"), lines[i]);
+}
+
+static void test_template_is_saved_over_a_daily_note(void **state)
+{
+    (void)state;
+    share("top\n");
+    file_put_text(world_path(A "/2027-01-02.md"), "# Day\n## Tasks\n- rent\n## Notes\n");
+    receive(B, A);
+    file_put_text(world_path(B "/2027-01-02.md"), "# Day\n## Tasks\n## Notes\n- rain\n");
+    files_update_by(B);
+
+    char *text = file_get(world_path(B "/2027-01-02.md"));
+    assert_string_equal(text, "# Day\n## Tasks\n- rent\n## Notes\n- rain\n");
+    free(text);
 }
 
 static void test_offer_outlasts_many_saves(void **state)
@@ -583,11 +637,14 @@ int main(void)
         TEST(test_conflict_settled_by_hand),
         TEST(test_dropped_lines_are_listed),
         TEST(test_line_of_an_old_arrival_is_listed),
+        TEST(test_many_later_lines_prove_a_read),
         TEST(test_line_beside_a_conflict_is_listed),
         TEST(test_line_of_a_missed_merge_is_listed),
         TEST(test_new_notes),
         TEST(test_old_note_may_be_replaced),
         TEST(test_writer_that_never_reads_again),
+        TEST(test_offer_grows_with_each_arrival),
+        TEST(test_template_is_saved_over_a_daily_note),
         TEST(test_offer_outlasts_many_saves),
         TEST(test_arrival_waits_for_a_busy_writer),
         TEST(test_hidden_save_is_not_removed),

@@ -35,5 +35,7 @@ bool st_lines_add_surplus(struct st_str text, struct st_str other, const char *p
  * resemble each other. */
 bool st_lines_have_own_entry(enum st_format format, struct st_str lines, struct st_str other,
                              enum st_line_likeness version);
+/* Whether a heading has nothing below it. */
+bool st_has_empty_section(struct st_str text);
 
 #endif

@@ -3,24 +3,16 @@
  *
  * It goes back through the file's changes (arrivals.h) for as long as the save lacks them. A writer that has one change
  * has seen all earlier ones, so most saves cost one comparison.
- *
- * On the way it looks for proof of what the writer has seen. Without such proof, doubted.c lists each line that the save removes.
  */
 #include "api/files/saves/recent_texts.h"
 
 #include "api/files/decision/line_likeness.h"
 #include "api/files/list/grant_marks.h"
 #include "api/files/saves/arrivals.h"
+#include "api/files/saves/new_notes.h"
 #include "api/files/versions/common_entries.h"
 #include "api/files/versions/earlier_texts.h"
 #include "api/files/versions/stored_text.h"
-
-#include <sys/param.h>
-
-/* A writer that has found a note missing begins its own within this time. */
-#define NEW_NOTE_MS (UINT64_C(24) * 3600 * 1000)
-/* Two new notes seldom have more than this in common, unless their own entries are longer still. Bytes. */
-#define TEMPLATE_SIZE_MAX 600
 
 struct text_search {
     struct st_tracked *t;
@@ -28,9 +20,7 @@ struct text_search {
     struct st_file_facts *f;
     struct st_buf
         after; /* the text after the change that comes next, unless that is the shown one */
-    uint64_t after_edits; /* the file has shown so many with that text */
     bool is_first;
-    bool has_missed_merge; /* the writer may have gone on from its own save */
 };
 
 /* Removing a version is how a writer settles a conflict. */
@@ -126,58 +116,6 @@ static bool is_by_finder(const struct text_search *x, struct st_recent_change ch
            st_str_equal(latest->agent, st_str_of(t->s->agent));
 }
 
-/* A line of a change proves that the writer has seen all earlier changes. But it may be there by chance, so only many
- * lines prove that the writer has seen this change itself. If "one" arrives and then "two three", the save "two" has
- * removed "one" on purpose, and only "three" is listed. */
-static void note_proof(struct text_search *x, struct st_recent_change change, size_t kept_count)
-{
-    x->has_missed_merge |= is_merge(change) && kept_count == 0;
-    if (is_merge(change) || x->has_missed_merge || kept_count == 0)
-        return;
-
-    uint64_t edits = kept_count > ST_ROUTINE_LINES_MAX ? x->after_edits : change.before.edits;
-    x->f->seen_edits = MAX(x->f->seen_edits, edits);
-}
-
-/* Two writers have perhaps each begun the note if each text has an entry of its own, and they share no more than a
- * template. "# Ida, - likes tea" and "# Ida, - has a dog" are two notes, but "# Ida, - likes green tea" is an edit. */
-static int compare_new_note(struct text_search *x, struct st_str note, size_t kept_count)
-{
-    struct st_file_facts *f = x->f;
-    enum st_format format = st_format_of(f->path);
-    bool is_value = st_text_find(note, " ") == NULL && st_line_count(note) == 1;
-    if (format == ST_FORMAT_JSON || f->is_code || is_value || kept_count > ST_ROUTINE_LINES_MAX)
-        return STRATA_OK;
-
-    ST_AUTO(st_buf_release) struct st_buf own = st_buf_new(), removed = st_buf_new();
-    struct st_buf *gone = &x->seen->note_gone;
-    if (!st_lines_add_surplus(note, f->text, "", gone) ||
-        !st_lines_add_surplus(note, f->shown_text, "", &removed) ||
-        !st_lines_add_surplus(f->text, f->shown_text, "", &own))
-        return st_lib_no_memory(x->t->s);
-
-    size_t kept_size = note.n - MIN(note.n, gone->n);
-    if (kept_size > MAX(gone->n, TEMPLATE_SIZE_MAX))
-        return STRATA_OK;
-
-    /* Agents also replace a note that has a history. So if it has changed since, it must only have grown from a short start. */
-    bool has_history =
-        removed.n > 0 || st_line_count(note) > ST_ROUTINE_LINES_MAX || has_other_title(f);
-    if (has_history && !x->is_first)
-        return STRATA_OK;
-
-    /* The entries of two writers often follow one pattern. So a line that only resembles an entry counts as its new
-     * version only beside an entry that the save has kept, and only for one entry. */
-    struct st_str lacked = st_buf_str(gone), added = st_buf_str(&own);
-    bool may_be_revision = kept_count > 0 && st_line_count(lacked) <= st_line_count(added);
-    enum st_line_likeness version = may_be_revision ? ST_LINES_RESEMBLE : ST_LINE_CORRECTS;
-    f->note_gone = lacked;
-    if (st_lines_have_own_entry(format, lacked, added, version) &&
-        st_lines_have_own_entry(format, added, lacked, version))
-        f->note_edits = x->after_edits;
-    return STRATA_OK;
-}
-
 /* Two writers often begin one daily note, so those are merged: "# Monday, - rent" arrives, "# Monday, - tea" is saved, and
  * the file gets both entries. Any other note may well be replaced on purpose, so it is only offered back. */
 static bool is_second_daily_note(const struct text_search *x, size_t kept_count)
@@ -201,13 +139,9 @@ static int go_back(struct text_search *x, struct st_recent_change change, bool *
         add_common_title(x->f, &before);
     struct st_str after = x->is_first ? x->f->shown_text : st_buf_str(&x->after);
     code = judge(x, &before, after, &step);
-    bool is_new_note = is_no_file(change.before) && x->f->time_ms < change.arrived_ms + NEW_NOTE_MS;
-    if (code == STRATA_OK && is_new_note)
-        code = compare_new_note(x, after, step.kept_count);
     if (code != STRATA_OK)
         return code;
 
-    note_proof(x, change, step.kept_count);
     enum st_nearness nearness = step.nearness;
     bool is_unclear = nearness == ST_NEAR_PERHAPS_OLDER || nearness == ST_NEAR_NEITHER;
     if (is_unclear && is_by_finder(x, change)) {
@@ -229,7 +163,6 @@ static int go_back(struct text_search *x, struct st_recent_change change, bool *
     st_buf_release(&x->after);
     x->after = before;
     before = st_buf_new();
-    x->after_edits = change.before.edits;
     x->is_first = false;
     return code;
 }
@@ -255,17 +188,21 @@ int st_tracked_find_nearest(struct st_tracked *t, struct st_observation *seen,
     if (settles_conflict(&t->conflicts, f))
         return STRATA_OK;
 
-    struct text_search x = {t, seen, f, st_buf_new(), f->shown.edits, .is_first = true};
+    struct text_search x = {t, seen, f, st_buf_new(), .is_first = true};
     int code = STRATA_OK;
     bool goes_on = true;
     for (size_t i = all.change_count; code == STRATA_OK && goes_on && i-- > first;)
         code = go_back(&x, all.changes[i], &goes_on);
+
+    if (code == STRATA_OK && first == 0)
+        code = st_tracked_find_new_note(t, &all, &seen->note_gone, f);
 
     /* The holder may have read other files too. So only clear evidence speaks for another writer. */
     bool precedes_turn = f->nearest.verdict != NULL && f->nearest.arrived_ms <= grants.turn_ms;
     if (precedes_turn && f->nearest.verdict->nearness != ST_NEAR_OLDER)
         f->nearest = (struct st_nearest_facts){0};
 
+    f->nearest.follows_offer = all.offer_count > 0;
     f->nearest.precedes_claim = f->nearest.arrived_ms <= grants.latest_ms;
     st_buf_release(&x.after);
     return code;

@@ -380,23 +380,20 @@ copy_each_save() {
 
 # --- alarms -----------------------------------------------------------------------------------------
 
-@test "no alarm for a line of the first text, or for the writer's own" {
-    sed -i 's/Memory/Notes/' b/M.md
+@test "no alarm for a field of the first text, or for the writer's own line" {
+    sed -i 's/port: 80/port: 81/' b/M.md
     on b --agent box append M.md '- box: idle'
     sed -i 's/box: idle/box: at work on the plan/' b/M.md
     on b --agent box status
-    text_is b/M.md '# Notes|- port: 80|- tea|- box: at work on the plan'
+    text_is b/M.md '# Memory|- port: 81|- tea|- box: at work on the plan'
     same "$(listed b)" ""
 }
 
 @test "no alarm for a comma, or for lines that a read mark covered" {
-    put a/s.json '{' '  "b": 0' '}'
+    put a/s.json '{' '  "b": 1' '}'
     syncs a b
-    put b/s.json '{' '  "b": 1' '}'
+    put b/s.json '{' '  "b": 1,' '  "a": 1' '}'
     syncs b a
-    put a/s.json '{' '  "b": 1,' '  "a": 1' '}'
-    syncs a b
-    sed -i 's/"b": 1/"b": 2/' b/s.json
 
     echo '- host: elm' >>a/M.md
     syncs a b
