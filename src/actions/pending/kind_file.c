@@ -4,6 +4,7 @@
 #include "api/internal/attention.h"
 #include "api/internal/front_files.h"
 #include "api/internal/front_links.h"
+#include "api/internal/operator_notices.h"
 #include "base/os/file_io.h"
 #include "base/util/text_scan.h"
 #include "engine/eventual/tracked_text_presence.h"
@@ -171,7 +172,7 @@ static const struct file_wording merged_wording = {
     "a save lacked changes of another writer, so Strata merged it with them; check the file",
     "The file is shared as usual. If the writer meant to remove those lines, remove them again. "
     "`strata pending "
-    "--unseen` shows the text as it was saved. " HOOKS_HELP,
+    "--unseen` shows the text as it was saved. " ST_NOTICE_LAPSES " " HOOKS_HELP,
     false,
     {{"keep", "It is right now", "track", NULL}}};
 static const struct file_wording offer_wording = {

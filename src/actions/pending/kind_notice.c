@@ -1,9 +1,11 @@
 /* kind_notice.c - the pending items that only tell an operator something. api/internal/operator_notices.h raises them. */
 #include "actions/pending/cases_internal.h"
+#include "api/internal/operator_notices.h"
 
-static int add_notice(void *all, const strata_attribute *fact)
+static int add_notice(void *arg, const strata_attribute *fact)
 {
-    if (fact->shown == NULL)
+    struct case_search *all = arg;
+    if (fact->shown == NULL || st_notice_has_lapsed(all->s, fact->shown->time_ms))
         return STRATA_OK;
 
     struct st_str advice = st_str_of(fact->shown->value);
@@ -25,5 +27,6 @@ void notice_case_describe(struct found_case *c)
     struct case_call dismiss = {
         {"fact", "unset"}, {ST_NOTICES_ENTITY, c->subject}, .subject = "", .unguarded = true};
     case_offer(c, (struct case_answer[]){{"dismiss", "Dismiss this item", .call = dismiss}, {0}});
-    case_say_meanwhile(c, out_json_get(c->evidence, "notice"));
+    json_auto_t *text = out_json_line("%s " ST_NOTICE_LAPSES, out_json_get(c->evidence, "notice"));
+    case_say_meanwhile(c, text != NULL ? json_string_value(text) : "");
 }

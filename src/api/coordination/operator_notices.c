@@ -6,6 +6,14 @@
 
 #include <inttypes.h>
 
+/* Long enough for a weekend. ST_NOTICE_LAPSES names it. Milliseconds. */
+#define LAPSE_MS (3ull * 24 * 60 * 60 * 1000)
+
+bool st_notice_has_lapsed(strata *s, uint64_t since_ms)
+{
+    return since_ms + LAPSE_MS <= s->log.env->wall_ms(s->log.env->ctx);
+}
+
 /* An operator dismisses the item by unsetting the fact, and that write stays among the fact's items. */
 static bool was_raised(strata *s, const char *attribute)
 {

@@ -8,4 +8,9 @@
  * If the write fails, the handle keeps its earlier error, and the caller's work goes on. */
 void st_operator_notice(strata *s, const char *kind, const char *title, const char *advice);
 
+/* Whether an item that only informs, and has been open since then, has closed by itself. */
+bool st_notice_has_lapsed(strata *s, uint64_t since_ms);
+/* Ends what such an item says about going without an answer. */
+#define ST_NOTICE_LAPSES "This item closes by itself after three days."
+
 #endif

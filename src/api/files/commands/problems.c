@@ -40,10 +40,9 @@ static int visit_guess(strata *s, const struct st_file_entry *e,
 {
     struct st_problem_file file = {ST_PROBLEM_GUESSED, s->files->root, e->path, .reason = "",
                                    .since_ms = e->file.guessed_ms};
-    struct st_arrivals arrivals = st_arrivals_of(e);
-    if (arrivals.has_merged)
+    if (e->file.guess_only_informs)
         file.guess = "merged";
-    if (arrivals.offer_count > 0)
+    if (st_arrivals_of(e).offer_count > 0)
         file.guess = "offer";
     return visit(arg, &file);
 }
@@ -93,7 +92,7 @@ int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_prob
             continue;
         if (e->problem != ST_PROBLEM_NONE && e->problem != ST_PROBLEM_LEFT_OUT)
             code = visit_problem(s, e, visit, arg);
-        else if (e->file.guessed_ms != 0 && !e->file.held)
+        else if (st_entry_has_open_guess(s, e) && !e->file.held)
             code = visit_guess(s, e, visit, arg);
         if (code == STRATA_OK)
             code = visit_if_too_long(s, e, visit, arg);

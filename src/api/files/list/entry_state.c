@@ -1,5 +1,6 @@
 /* entry_state.c - what the entries of a worktree say about a path, and the problems that they note. */
 #include "api/files/list/entry_state.h"
+#include "api/internal/operator_notices.h"
 #include "base/os/path_names.h"
 
 #include <stdlib.h>
@@ -32,16 +33,34 @@ void st_entry_set_problem(strata *s, struct st_file_entry *e, enum st_file_probl
     st_files_changed(s, e);
 }
 
-void st_entry_note_guess(strata *s, struct st_file_entry *e)
+bool st_entry_has_open_guess(strata *s, const struct st_file_entry *e)
+{
+    bool has_lapsed = e->file.guess_only_informs && st_notice_has_lapsed(s, e->file.guessed_ms);
+    return e->file.guessed_ms != 0 && !has_lapsed;
+}
+
+static void note_guess(strata *s, struct st_file_entry *e, bool only_informs)
 {
     e->file.has_new_guess = true;
     st_files_changed(s, e);
-    if (e->file.guessed_ms != 0)
+    bool begins_to_ask = e->file.guess_only_informs && !only_informs;
+    if (st_entry_has_open_guess(s, e) && !begins_to_ask)
         return;
 
+    e->file.guess_only_informs = only_informs;
     e->file.guessed_ms = s->log.env->wall_ms(s->log.env->ctx);
     st_files_busy(s);
     (void)st_file_print(st_guess_journal(s).text, ST_FILE_APPEND, "%s\n", e->path);
+}
+
+void st_entry_note_guess(strata *s, struct st_file_entry *e)
+{
+    note_guess(s, e, false);
+}
+
+void st_entry_note_clear_merge(strata *s, struct st_file_entry *e)
+{
+    note_guess(s, e, true);
 }
 
 struct st_pathname st_guess_journal(const strata *s)
@@ -62,9 +81,12 @@ void st_guess_journal_replay(strata *s)
 
 static void pass_guess_on(struct st_file_list *r, const struct st_file_entry *gone)
 {
-    for (struct st_file_entry *e = r->list; e < r->list + r->count; e++)
-        if (e->is_new && e->kind == ST_ENTRY_FILE && e->content == gone->content)
-            e->file.guessed_ms = gone->file.guessed_ms;
+    for (struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        if (!e->is_new || e->kind != ST_ENTRY_FILE || e->content != gone->content)
+            continue;
+        e->file.guessed_ms = gone->file.guessed_ms;
+        e->file.guess_only_informs = gone->file.guess_only_informs;
+    }
 }
 
 void st_entries_settle(strata *s)

@@ -4,8 +4,11 @@
 
 #include "api/files/list/worktree.h"
 
-/* Opens the pending item ST_PROBLEM_GUESSED, unless the file has it. */
+/* Opens the pending item ST_PROBLEM_GUESSED, unless the file has it. It replaces one that only informs. */
 void st_entry_note_guess(strata *s, struct st_file_entry *e);
+/* The same for a merge that has lost nothing. Unless another guess joins it, that item closes by itself. */
+void st_entry_note_clear_merge(strata *s, struct st_file_entry *e);
+bool st_entry_has_open_guess(strata *s, const struct st_file_entry *e);
 /* A process may die before it saves the list. So until then, a journal has the paths of those items. */
 struct st_pathname st_guess_journal(const strata *s);
 void st_guess_journal_replay(strata *s);

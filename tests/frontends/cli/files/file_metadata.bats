@@ -45,7 +45,7 @@ titles() { # titles FOLDER
     same "$(days_old "$(memory_of b work/shop)/deploy.md") $(days_old "$(memory_of a code/shop)/tests.md")" "200 200"
 }
 
-@test "an arriving edit that separates hard links is a pending item, until it is dismissed" {
+@test "an arriving edit that separates hard links is a pending item, for three days or until it is dismissed" {
     put a/AGENTS.md 'Be brief.'
     put a/notes.md '- one'
     ln a/AGENTS.md a/CLAUDE.md
@@ -59,6 +59,11 @@ titles() { # titles FOLDER
     syncs b a
     same "$(titles a)" "an edit has cut the hard link between AGENTS.md and CLAUDE.md on a"
     same "$(cat a/CLAUDE.md)" 'Be brief.'
+
+    echo $((73 * 3600)) >passed
+    STRATA=${STRATA_MORTAL:?} STRATA_PASSED=$PWD/passed try 0 -C a pending --json
+    json '.data.cases == []'
+    has "$(strata -C a log --since 1h)" "cut the hard link"
 
     (cd a && eval "$(strata pending --json | jq -r '.data.cases[0].answers[0].command')")
     same "$(titles a)" ""

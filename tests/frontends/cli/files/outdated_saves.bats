@@ -27,7 +27,7 @@ ids() {
 }
 
 guesses() {
-    on "$1" pending --json | jq -r '[.data.cases[].evidence.guess] | join(" ")'
+    on "$1" pending --json | jq -r '[.data.cases[].evidence.guess] | sort | join(" ")'
 }
 
 # As the tools of agents do, it reads the file before it overwrites it.
@@ -49,6 +49,41 @@ write_tool() { # write_tool FILE LINE...
     has "$(on a status)" 'strata init --agents'
     answer a keep
     same "$(problems a)" ""
+}
+
+@test "the item of a clear merge closes after three days, and an offer stays" {
+    export STRATA=${STRATA_MORTAL:?} STRATA_PASSED=$PWD/passed
+    put a/list.md '- milk'
+    put a/other.md '- bread'
+    syncs a b
+    echo '- call Bob on Monday' >>b/list.md
+    echo '- write to Ida on Friday' >>b/other.md
+    syncs b a
+    write_tool a/list.md '- milk' '- tea'
+    write_tool a/other.md '- bread' '- write to Max on Friday'
+    same "$(guesses a)" "merged offer"
+
+    echo $((71 * 3600)) >passed
+    same "$(guesses a)" "merged offer"
+    echo $((73 * 3600)) >passed
+    same "$(guesses a)" offer
+    has "$(on a log list.md)" "saved by strata-merge"
+
+    # A later merge is news again. Once an offer has joined it, the item needs an answer.
+    syncs a b
+    echo '- pay the rent' >>b/list.md
+    syncs b a
+    grep -v rent a/list.md | cat - <(echo '- honey') >draft
+    cp draft a/list.md
+    same "$(guesses a)" "merged offer"
+
+    syncs a b
+    echo '- visit Eva on Sunday' >>b/list.md
+    syncs b a
+    sed -i s/Eva/Tom/ a/list.md
+    same "$(guesses a)" "offer offer"
+    echo $((200 * 3600)) >passed
+    same "$(guesses a)" "offer offer"
 }
 
 @test "an outdated write that only removes a line keeps a new one" {
