@@ -350,6 +350,10 @@ static bool fits(const struct timeline *t, const struct item *item)
     if (json_is_null(e) || (q->hides_internal && out_entry_is_internal(e, item->is_automatic)))
         return false;
 
+    bool is_receipt = has(e, "kind", "copy") && has(e, "action", "updated");
+    if (q->hides_own_data && (is_receipt || out_entity_is_own_data(out_json_get(e, "entity"))))
+        return false;
+
     bool is_by_author = has(e, "agent", q->by) || (q->by[0] != '\0' && has(e, "author", q->by));
     return item->time_ms >= q->since_ms && (q->until_ms == 0 || item->time_ms <= q->until_ms) &&
            is_by_author && is_of_task(t, e) && has(e, "key", q->key) && has(e, "kind", q->kind) &&

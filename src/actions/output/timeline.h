@@ -16,6 +16,7 @@ struct out_timeline_query {
     uint64_t since_ms, until_ms;
     const char *before, *after; /* cursors: "older" and "next" of an earlier page */
     bool hides_internal;        /* see timeline_bookkeeping.h */
+    bool hides_own_data;        /* see out_entity_is_own_data() */
     size_t limit;
 };
 

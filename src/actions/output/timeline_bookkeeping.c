@@ -60,6 +60,18 @@ bool out_entry_books_attempt(const json_t *entry)
     return names_task && names_run && is_usual;
 }
 
+bool out_entity_is_own_data(const char *entity)
+{
+    static const char *const starts[] = {
+        ST_LAYOUT_ENTITY,   ST_LINES_ENTITY,       ST_PLANS_ENTITY,   ST_DELETIONS_ENTITY,
+        ST_APPENDED_ENTITY, ST_REPLICAS_ENTITY,    ST_RETIRED_ENTITY, ST_SCHEDULE_ENTITY,
+        ST_REMARKS_ENTITY,  ST_COST_COUNTER_PREFIX};
+    for (size_t i = 0; i < sizeof starts / sizeof *starts; i++)
+        if (st_text_starts(st_str_of(entity), starts[i]))
+            return true;
+    return false;
+}
+
 static bool is_own_fact(const json_t *entry)
 {
     bool is_pause = out_json_has(entry, "action", "paused") ||

@@ -7,6 +7,7 @@
  */
 #include "actions/output/event_text.h"
 #include "actions/output/task_events.h"
+#include "actions/output/timeline_bookkeeping.h"
 #include "api/internal/file_history.h"
 #include "api/internal/front_sharing.h"
 #include "frontends/cli/coordination/cli_ledger.h"
@@ -64,6 +65,12 @@ static int visit_json(struct log *l, const strata_event *e)
     return cli_json_line(l->c, out_json_event(e)) == 0 ? 0 : STRATA_NO_MEMORY;
 }
 
+static bool is_bookkeeping(const strata_event *e)
+{
+    return e->kind == STRATA_SEEN || st_entity_is_file_data(e->entity) ||
+           out_entity_is_own_data(e->entity);
+}
+
 static int visit_log(void *arg, const strata_event *e)
 {
     struct log *l = arg;
@@ -79,7 +86,7 @@ static int visit_log(void *arg, const strata_event *e)
     if (task_events_is(e)) {
         if (!task_events_add(&l->task, e))
             return STRATA_NO_MEMORY;
-    } else if (!st_entity_is_file_data(e->entity) && next_entry(l, e->cursor)) {
+    } else if (!is_bookkeeping(e) && next_entry(l, e->cursor)) {
         put_origin(e, e->agent, e->replica);
         out_put_event(stdout, e);
         (void)putchar('\n');
@@ -208,7 +215,8 @@ const struct cli_command cli_log_commands[] = {
       &opt_log_key, &opt_log_kind, &opt_log_hide_internal, &opt_since_cursor, &opt_log_until, &opt_log_before, &opt_ops},
      "list what happened; with --all, everything in one timeline",
      "--all prints tasks, messages, facts, files, claims, locks, reservations and operations in "
-     "one list, in local time. Each filter implies --all, and FILE is short for --file FILE.\n\n"
+     "one list, in local time. Each filter selects from that list, and FILE is short for --file FILE. "
+     "Strata's own bookkeeping appears only with --all, --kind or --json.\n\n"
      "Otherwise, it prints the last events in the order of their arrival on this replica. With "
      "--since NUMBER, it prints the first events after that point, so that a program can "
      "continue where it stopped. One command's changes to a task form one line, which counts "

@@ -358,15 +358,19 @@ static void put_waiting(const json_t *waiting, const json_t *stalled, const char
 /* A shared folder runs unattended, so its overview begins with what is wrong. */
 static void put_problems(const json_t *waiting, const struct standstill *still)
 {
-    sharing_warnings_put("warning    ", still->warnings);
+    sharing_warnings_put("warning    ", still->warnings, still->replicas);
     if (!still->is_shared)
         return;
 
     for (size_t i = 0; i < json_array_size(still->replicas); i++) {
-        const json_t *replica = json_array_get(still->replicas, i);
-        if (out_replica_is_blocked(replica))
-            tone_line(stdout, TONE_BAD, "warning    %s: %s", out_json_get(replica, "name"),
-                      out_json_get(replica, "why"));
+        json_t *replica = json_array_get(still->replicas, i);
+        if (!out_replica_is_blocked(replica))
+            continue;
+
+        tone_line(stdout, TONE_BAD, "warning    %s: %s", out_json_get(replica, "name"),
+                  out_json_get(replica, "why"));
+        if (i == 0) /* this replica, whose reason may be a long error of Git */
+            (void)out_json_set(replica, "text", json_string("blocked; see the warning above"));
     }
     put_waiting(waiting, still->stalled, still->doubts_elsewhere);
 }
@@ -629,7 +633,7 @@ static int cmd_health(struct cli *c)
         verdict = "this replica works, but needs attention";
     cli_line("%s%s%s", verdict, follows ? "; claims, locks and `once` need the coordinator" : "",
              out_doubts_elsewhere(c->s));
-    sharing_warnings_put("  ", warnings);
+    sharing_warnings_put("  ", warnings, replicas);
     out_replicas_put(stdout, "  ", replicas);
     if (has_left)
         put_remote_ledger(c->s, "  the ledger is ");

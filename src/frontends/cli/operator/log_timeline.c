@@ -121,6 +121,7 @@ static struct out_timeline_query read_query(struct cli *c)
         .until_ms = cli_time(c, &opt_log_until, true),
         .before = cli_value(c, &opt_log_before),
         .hides_internal = cli_given(c, &opt_log_hide_internal),
+        .hides_own_data = !c->json && !cli_given(c, &opt_timeline) && !cli_given(c, &opt_log_kind),
         .limit = c->limit,
     };
     if (out_timeline_is_cursor(since))

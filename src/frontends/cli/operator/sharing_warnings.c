@@ -1,6 +1,7 @@
 /* sharing_warnings.c - see sharing_warnings.h. */
 #include "frontends/cli/operator/sharing_warnings.h"
 
+#include "actions/output/replica_output.h"
 #include "actions/output/tones.h"
 #include "api/internal/absent_files.h"
 #include "api/internal/ephemeral_clone.h"
@@ -198,9 +199,12 @@ json_t *sharing_warnings(struct cli *c, bool with_left_out)
     return json_array_size(warnings) > 0 ? json_incref(warnings) : NULL;
 }
 
-void sharing_warnings_put(const char *before, const json_t *warnings)
+void sharing_warnings_put(const char *before, const json_t *warnings, const json_t *replicas)
 {
-    for (size_t i = 0; i < json_array_size(warnings); i++)
-        tone_line(stdout, TONE_BAD, "%s%s", before,
-                  out_json_get(json_array_get(warnings, i), "text"));
+    bool is_blocked = out_replica_is_blocked(json_array_get(replicas, 0));
+    for (size_t i = 0; i < json_array_size(warnings); i++) {
+        const json_t *warning = json_array_get(warnings, i);
+        if (!is_blocked || !out_json_has(warning, "kind", "service_fails"))
+            tone_line(stdout, TONE_BAD, "%s%s", before, out_json_get(warning, "text"));
+    }
 }

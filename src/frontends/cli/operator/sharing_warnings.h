@@ -8,6 +8,7 @@
 bool is_shared_folder(struct cli *c);
 /* A new array of {"kind", "text"}; NULL: there are none. `with_left_out` also names files that stay here. */
 json_t *sharing_warnings(struct cli *c, bool with_left_out);
-void sharing_warnings_put(const char *before, const json_t *warnings);
+/* If this replica is blocked, its state has the error of a failing service. So that warning is left out. */
+void sharing_warnings_put(const char *before, const json_t *warnings, const json_t *replicas);
 
 #endif

@@ -120,7 +120,8 @@ int top_read(struct top *t)
         code = strata_task_board(s, t->find.n > 0 ? t->find.p : NULL, ROWS_MAX, t->task_counts,
                                  note_task, tasks);
     if (code == STRATA_OK && t->view == TOP_TIMELINE)
-        code = out_timeline(s, &(struct out_timeline_query){.limit = ROWS_MAX}, &timeline);
+        code = out_timeline(
+            s, &(struct out_timeline_query){.hides_own_data = true, .limit = ROWS_MAX}, &timeline);
     out_clean(code != STRATA_OK ? strata_last_error(s)->message : "", t->trouble,
               sizeof t->trouble);
     if (code != STRATA_OK)

@@ -169,6 +169,8 @@ units() {
     mv hub away
     patiently warnings_are service_fails
     has "$(strata -C a doctor)" "the service cannot sync"
+    same "$(strata -C a status | grep -cE 'git (fetch|push) failed')" 1
+    hasnt "$(strata -C a status)" login
     outage=$(echo a/.git/strata/sync/outage-????????????????)
     patiently eval '(($(cut -d" " -f3 "$outage") > 2000))'
 

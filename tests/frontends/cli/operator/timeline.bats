@@ -145,6 +145,23 @@ workspace paused by ann until resumed"
     same "$(told --hide-internal --limit 5 | wc -l | xargs)" 5
 }
 
+@test "the layout of a queue appears only on request" {
+    printf '%s\n' '## Ready' '- [ ] rent' >QUEUE.md
+    strata view add queue --adopt --file QUEUE.md
+    strata pause
+    for options in "" "--since 1h"; do
+        # shellcheck disable=SC2086
+        try 0 log $options
+        has "$output" rent
+        has "$output" paused
+        hasnt "$output" strata:layout
+    done
+    for options in --all "--kind fact" --json "--since 1h --json"; do
+        # shellcheck disable=SC2086
+        has "$(strata log $options)" strata:layout
+    done
+}
+
 @test "a hold has the usual words, and keeps its released action" {
     strata add build
     strata update 1 --state held
