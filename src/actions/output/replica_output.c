@@ -287,12 +287,23 @@ static enum tone tone_of(const json_t *replica)
     return out_replica_is_blocked(replica) || (is_silent && !may_be_off) ? TONE_BAD : TONE_PLAIN;
 }
 
+/* The states are ordered by their last contact, so the replica that has taken over a name comes earlier. */
+static bool is_replaced(const json_t *states, size_t index)
+{
+    const json_t *replica = json_array_get(states, index);
+    for (size_t i = 0; i < index && out_replica_is_gone(replica); i++)
+        if (out_json_has(json_array_get(states, i), "name", out_json_get(replica, "name")))
+            return true;
+    return false;
+}
+
 void out_replicas_put(FILE *f, const char *before, const json_t *states)
 {
     size_t count = json_array_size(states);
     for (size_t i = 0; i < MIN(count, OUT_REPLICAS_SHOWN); i++) {
         const json_t *replica = json_array_get(states, i);
-        tone_line(f, tone_of(replica), "%s%s", before, out_replica_line(replica).text);
+        if (!is_replaced(states, i))
+            tone_line(f, tone_of(replica), "%s%s", before, out_replica_line(replica).text);
     }
     if (count > OUT_REPLICAS_SHOWN)
         say_line(f, "%sand %zu more (strata status --json)", before, count - OUT_REPLICAS_SHOWN);

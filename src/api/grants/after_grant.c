@@ -45,16 +45,6 @@ bool st_record_is_awaited(strata *s, struct st_dot record)
     return may_come;
 }
 
-bool st_replica_has_gone(strata *s, uint64_t replica)
-{
-    if (st_lib_begin(s) != STRATA_OK)
-        return false;
-
-    bool has_gone = st_replica_is_gone(s, replica);
-    st_lib_end(s);
-    return has_gone;
-}
-
 static struct st_pathname missed_path(const strata *s, struct st_dot record)
 {
     return st_path_in(s->log.dir, "views/missed-%016" PRIx64, record.writer.replica);

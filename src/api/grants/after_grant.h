@@ -6,8 +6,6 @@
 
 /* Whether the record is missing here, and its replica may still send it. Not within a read. */
 bool st_record_is_awaited(strata *s, struct st_dot record);
-/* st_replica_is_gone(), but not within a read. */
-bool st_replica_has_gone(strata *s, uint64_t replica);
 /* Waits for the records that releases have named, and writes the files. `lease_ms` is the duration of the grant;
  * 0: it has none. */
 void st_grant_bring_files(struct st_grant_step *step, uint64_t lease_ms);

@@ -14,6 +14,7 @@
 #include "api/grants/own_copies.h"
 #include "api/internal/absent_files.h"
 #include "api/internal/refused_grants.h"
+#include "api/replicas/replicas.h"
 #include "base/os/trace.h"
 #include "base/os/utf8_snprintf.h"
 #include "engine/strong/ledger/ledger_notes.h"

@@ -8,6 +8,7 @@
 #ifndef ST_REPLICA_STATES_H
 #define ST_REPLICA_STATES_H
 
+#include "base/pure/buffer.h"
 #include "strata.h"
 
 /* Each list below names so many, and counts all. */
@@ -95,10 +96,16 @@ int st_replicas_overdue_each(strata *s, int (*visit)(void *arg, const struct st_
 #define ST_REPLICA_WITHOUT_HOOKS ".no_git_hooks"
 #define ST_REPLICA_TAKES_TURNS   ".takes_turns"
 #define ST_REPLICA_UPGRADED      ".has_format_5"
+/* Jobs with different texts take no turns. So "job.JOB.ID" has the checksum of the text at that replica's last turn, and
+ * the job's name. JOB is a checksum of the agent, name and schedule. "job.JOB" has an operator's answer. */
+#define ST_JOB_PREFIX  "job."
+#define ST_JOB_IS_SAME "same"
 bool st_replica_has_own_fact(strata *s, const char *suffix);
 /* Tells the other replicas whether this one has a Gateway that takes turns, unless they know. */
 [[nodiscard]] int st_replica_announce_turns(strata *s, bool takes_turns);
-/* Whether another replica has such a Gateway, and has neither left nor been retired. */
+/* Appends the ids of the replicas that have such a Gateway, and have neither left nor been retired, each with a NUL. */
+void st_replicas_taking_turns(strata *s, struct st_buf *out);
+/* Whether another replica is among them. */
 bool st_another_replica_takes_turns(strata *s);
 /* Tells the other replicas whether this one has a sync service, unless they know. */
 [[nodiscard]] int st_replica_announce_service(strata *s, bool has_service);
@@ -108,6 +115,8 @@ bool st_another_replica_takes_turns(strata *s);
 /* For `init` and `share`: takes that back, if there is need. */
 [[nodiscard]] int st_replica_announce_return(strata *s);
 bool st_replica_has_left(strata *s);
+/* Whether another replica has this name, and has neither left nor been retired. */
+bool st_replica_name_is_in_use(strata *s, const char *name);
 
 struct st_sync_report {
     struct st_change_summary sent, received; /* lent like the result */

@@ -93,6 +93,26 @@ bool st_replica_is_gone(strata *s, uint64_t replica)
     return state.has_left || is_retired;
 }
 
+bool st_replica_has_gone(strata *s, uint64_t replica)
+{
+    if (st_lib_begin(s) != STRATA_OK)
+        return false;
+
+    bool has_gone = st_replica_is_gone(s, replica);
+    st_lib_end(s);
+    return has_gone;
+}
+
+bool st_replica_name_is_in_use(strata *s, const char *name)
+{
+    const struct st_replica_state *list;
+    size_t count;
+    bool is_in_use = st_replica_states_of_others(s, &list, &count) != STRATA_OK;
+    for (size_t i = 1; i < count; i++)
+        is_in_use |= strcmp(list[i].name, name) == 0 && list[i].condition != ST_REPLICA_LEFT;
+    return is_in_use;
+}
+
 int st_replica_note_retired(strata *s, uint64_t replica)
 {
     int code = st_lib_begin(s);

@@ -72,6 +72,8 @@ void st_confirmation_note(const struct st_log *log, const struct st_log_ends *en
 void st_replica_read_departure(strata *s, struct st_replica_state *r, uint64_t *retired_ms);
 /* Within a read: whether it has left, or was retired. */
 bool st_replica_is_gone(strata *s, uint64_t replica);
+/* The same, but not within a read. */
+bool st_replica_has_gone(strata *s, uint64_t replica);
 /* After its records were received. */
 [[nodiscard]] int st_replica_note_retired(strata *s, uint64_t replica);
 

@@ -84,21 +84,26 @@ static int add_turn_taker(void *ids, const strata_attribute *a)
     return 0;
 }
 
-bool st_another_replica_takes_turns(strata *s)
+void st_replicas_taking_turns(strata *s, struct st_buf *out)
 {
     ST_AUTO(st_buf_release) struct st_buf ids = st_buf_new();
     const strata_fact_query query = {.size = sizeof query, .entity = ST_REPLICAS_ENTITY};
     (void)strata_fact_each(s, &query, add_turn_taker, &ids);
-    if (ids.failed || st_lib_begin(s) != STRATA_OK)
-        return false;
-
-    bool is_found = false;
-    for (struct st_str rest = st_buf_str(&ids); !is_found && rest.n > 0;) {
-        const char *id = st_take_until(&rest, '\0').p;
-        is_found = strcmp(id, s->replica_id) != 0 && !st_replica_is_gone(s, strtoull(id, NULL, 16));
+    for (struct st_str rest = st_buf_str(&ids); !ids.failed && rest.n > 0;) {
+        struct st_str id = st_take_until(&rest, '\0');
+        if (!st_replica_has_gone(s, strtoull(id.p, NULL, 16)))
+            st_buf_add_item(out, id);
     }
-    st_lib_end(s);
-    return is_found;
+}
+
+bool st_another_replica_takes_turns(strata *s)
+{
+    ST_AUTO(st_buf_release) struct st_buf ids = st_buf_new();
+    st_replicas_taking_turns(s, &ids);
+    for (struct st_str rest = st_buf_str(&ids); !ids.failed && rest.n > 0;)
+        if (strcmp(st_take_until(&rest, '\0').p, s->replica_id) != 0)
+            return true;
+    return false;
 }
 
 static int note_service(void *found, const strata_attribute *a)

@@ -24,7 +24,13 @@ static bool is_called(strata *s, uint64_t replica, const char *copy)
 {
     char id[17];
     snprintf(id, sizeof id, "%016" PRIx64, replica);
-    return strcmp(copy, id) == 0 || strcmp(copy, st_lib_replica_name(s, replica)) == 0;
+    if (strcmp(copy, id) == 0)
+        return true;
+    if (strcmp(copy, st_lib_replica_name(s, replica)) != 0)
+        return false;
+
+    /* A name passes from a replica that is gone to the one that replaces it. */
+    return !st_replica_has_gone(s, replica) || !st_replica_name_is_in_use(s, copy);
 }
 
 int st_lib_copy_retire(strata *s, const struct st_sync *y, const char *copy)

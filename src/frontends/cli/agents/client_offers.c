@@ -1,12 +1,41 @@
 /*
- * client_offers.c - offers to share the files of a client's agents.
+ * client_offers.c - offers to set up the clients, and to share the files of their agents.
  *
  * Each offer is a command that the operator could type, so it has the same checks and the same output.
- * The next sync publishes what these commands record. So --yes agrees to none of them.
+ * These commands change the clients' settings, or record what the next sync publishes. So --yes agrees to none of them.
  */
 #include "frontends/cli/agents/client_setup.h"
 
 #include "frontends/cli/files/found_files.h"
+#include "runner/host/child.h"
+
+bool client_offer_setup(struct cli *c)
+{
+    const char *state_dir = strata_state_dir(c->s);
+    if (st_exists(st_path_in(state_dir, CLIENT_WIRED_FILE).text))
+        return true;
+
+    const char *found = "";
+    for (size_t i = 0; clients[i] != NULL; i++)
+        if (child_check(cli_host(c), clients[i]->parts->program) == 0)
+            found = cli_format(c, "%s%s%s", found, found[0] != '\0' ? ", " : "", clients[i]->name);
+
+    char program[ST_PATH_SIZE];
+    bool may_ask = !cli_given(c, &opt_yes) && st_is_terminal(stdin) && cli_can_ask();
+    if (!may_ask || found[0] == '\0' || !st_program_lasting_path(program))
+        return false;
+
+    cli_line("Only a client's hooks tell Strata what an agent has read, and who has saved a file.");
+    (void)fflush(stdout);
+    if (!cli_confirm_text_in_time(
+            cli_format(c, "Set up %s, with `strata init --agents --yes`?", found)))
+        return false;
+
+    const char *argv[] = {program,   "init", "--agents", "--yes", "--state-dir",
+                          state_dir, "-C",   cli_dir(c), NULL};
+    ST_AUTO(child_release) struct child child = {.process = {.argv = argv}};
+    return child_run(cli_host(c), &child);
+}
 
 struct folder_offers {
     struct cli *c;

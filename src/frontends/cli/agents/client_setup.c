@@ -17,7 +17,7 @@ const struct cli_option opt_no_wake = {"--no-wake", 0, NULL, "with --agents: no 
 
 static struct st_pathname changes_path(const char *state_dir)
 {
-    return st_path_in(state_dir, "wired");
+    return st_path_in(state_dir, CLIENT_WIRED_FILE);
 }
 
 bool client_is_wired(const char *state_dir, const char *line)
@@ -332,7 +332,9 @@ static int add_home(struct cli *c, const struct client_place *at, const struct c
 
     add_text(report->settings.changes, line);
     int status = note_change(c, at->state_dir, line);
-    bool offer = is_new && !cli_given(c, &opt_yes);
+    /* After --yes, as from `share`, the questions about waking and skipping are still open. */
+    bool offer =
+        (is_new || !client_is_wired(at->state_dir, CLIENT_WAKE_LINE)) && !cli_given(c, &opt_yes);
     if (status == 0 && is_new)
         cli_note(c, "%s", home->last_step);
     if (status == 0)

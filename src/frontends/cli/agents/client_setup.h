@@ -12,6 +12,7 @@
 #include "frontends/cli/common/cli.h"
 #include "runner/clients/client.h"
 
+#define CLIENT_WIRED_FILE "wired"
 /* The lines of <state>/wired for --wake, --skip-heartbeats, taking turns, and --no-take-turns. */
 #define CLIENT_WAKE_LINE     "wake"
 #define CLIENT_SKIP_LINE     "skip-heartbeats"
@@ -94,6 +95,8 @@ void client_home_warn_of_skills(struct cli *c, const char *tree);
 void client_home_each_warning(struct cli *c, void (*visit)(void *arg, const char *what), void *arg);
 
 /* client_offers.c */
+/* Unless a client is set up, offers that for those which are installed. Returns whether one is set up then. */
+bool client_offer_setup(struct cli *c);
 /* Offers to adopt the queue, import the graph and track the notes of each agent's folder that is not
  * tracked yet. Prints the commands that `ask` does not agree to. */
 void client_offer_files(struct cli *c, const struct client_place *at,

@@ -211,6 +211,8 @@ static const char *summary_of(struct share *sh, enum share_topic topic)
     if (sh->has_clients && topic == SHARE_GIT)
         return cli_format(sh->c, "set up Git in %s, and commit none of your files",
                           share_with_tilde(sh->c, sh->root));
+    if (topic == SHARE_GIT && sh->history == SHARE_HISTORY_UNBORN && sh->remote.branch != NULL)
+        return "set up Git in this folder, check out missing files, and commit none of yours";
     return topic == SHARE_HOOK ? share_describe_hook(sh) : summaries[topic];
 }
 
@@ -466,15 +468,18 @@ static void put_client_commands(struct share *sh)
 
 static void put_next_steps(struct share *sh)
 {
+    bool has_hooks = client_offer_setup(sh->c);
     cli_line("Next:");
     if (sh->is_first) {
         const char *const join[] = {"strata", "share", sh->remote.address, NULL};
         share_branch_advise(sh);
         cli_line("  on each further machine:        %s", cli_shell_line(sh->c, join));
     }
-    cli_line("  set up the agents' clients:     strata init --agents");
-    cli_line(
-        "    (its hooks tell Strata what an agent has read, so an outdated save needs no guess)");
+    if (!has_hooks) {
+        cli_line("  set up the agents' clients:     strata init --agents");
+        cli_line("    (its hooks tell Strata what an agent has read, so an outdated save needs no "
+                 "guess)");
+    }
     cli_line("  hear of conflicts and outages:  strata notify add --url "
              "https://ntfy.sh/YOUR-SECRET-TOPIC");
 }
@@ -671,6 +676,7 @@ const struct cli_command cli_share_commands[] = {
      "`sync --git-records --unit`. It turns on automatic archiving, unless an operator has set that or "
      "turned it off. It commits none of your files. Credentials, dot files, dependencies, and a "
      "client's sessions, schedules and configuration stay local.\n\n"
+     "At a terminal, it then offers to set up the agents' clients. --yes does not agree to that.\n\n"
      "The first machine needs an operator at a terminal. Others can join in a script, with --yes. "
      "If a file differs there, it gets the shared text, and `strata pending` offers the local one.\n\n"
      "With --clients, run it in any directory. It shares Claude Code's home (~/.claude), Codex's "

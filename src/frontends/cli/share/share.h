@@ -169,7 +169,7 @@ void share_remote_probe(struct share *sh);
 const char *share_local_branch(struct share *sh);
 /* Sets `history`. Needs `temp`. */
 void share_branch_look(struct share *sh);
-/* Gives an unborn branch its first commit and its upstream, or warns why not. Changes no file of the folder. */
+/* Gives an unborn branch its first commit and its upstream, or warns why not. Overwrites no file. */
 int share_branch_begin(struct share *sh);
 /* Says what to run, if `git pull` would fail here or on further machines. */
 void share_branch_warn(struct share *sh);

@@ -5,12 +5,14 @@
  * remote's, as a clone does. If the remote has none, it starts from an empty commit that is the same on
  * all machines.
  *
- * Commits also carry files that Strata keeps on one machine. If such a file differs from the remote's commit, the next
- * `git commit -a` would overwrite or delete the other machines' copies. Then the branch stays as it is.
+ * Commits also carry files that Strata keeps on one machine. A missing one is checked out, as in a clone. If such a file
+ * still differs from the remote's commit, the next `git commit -a` would overwrite or delete the other machines' copies.
+ * Then the branch stays as it is.
  */
 #include "frontends/cli/share/share.h"
 
 #include "api/internal/absent_files.h"
+#include "api/internal/file_history.h"
 #include "api/internal/front_sharing.h"
 #include "api/internal/ledger_home.h"
 #include "base/util/text_scan.h"
@@ -215,15 +217,43 @@ static bool is_shared(struct share *sh, const char *path)
     return code == STRATA_OK && reach.reach == ST_REACH_SHARED;
 }
 
-/* Appends the files of the commit that are not shared, and differ or are missing here, each with a NUL. */
+/* The name of a missing file does not tell whether it is shared: it may be a link, or too large. Its history does. */
+static bool is_wanted_from_commit(struct share *sh, const char *path)
+{
+    bool is_shared_deletion =
+        is_shared(sh, path) && st_path_has_history(sh->s, share_path_of(sh, path));
+    return !is_shared_deletion && !share_exceptions_cover(sh, path) &&
+           strcmp(path, ST_LEDGER_FILE) != 0;
+}
+
+/* Git overwrites nothing here. What it cannot write is an obstacle afterwards, so a failure needs no report. */
+static void check_out_missing(struct share *sh, struct st_git *git)
+{
+    ST_AUTO(st_buf_release) struct st_buf missing = st_buf_new(), wanted = st_buf_new();
+    (void)st_git_read(git, &missing, "ls-files", "--deleted", "-z");
+    for (struct st_str rest = st_buf_str(&missing); rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\0');
+        if (is_wanted_from_commit(sh, path.p))
+            st_buf_add_item(&wanted, path);
+    }
+
+    struct st_git_call call = {.args = ST_GIT_ARGS("checkout-index", "-z", "--stdin"),
+                               .input = st_buf_str(&wanted)};
+    (void)st_git_must(git, &call);
+}
+
+/* Appends the files of the commit that are not shared, and differ or stay missing here, each with a NUL. */
 static bool find_obstacles(struct share *sh, struct st_git *git, struct st_buf *paths)
 {
     ST_AUTO(st_buf_release) struct st_buf listing = st_buf_new();
     const char *index = cli_format(sh->c, "%s-index", share_file(sh->c));
     const char *const environment[] = {cli_format(sh->c, "GIT_INDEX_FILE=%s", index), NULL};
     git->environment = environment;
-    bool good = st_git_do(git, "read-tree", tracking_ref(sh)) &&
-                st_git_read(git, &listing, "ls-files", "--modified", "-z");
+    bool good = st_git_do(git, "read-tree", tracking_ref(sh));
+    if (good &&
+        !sh->has_clients) /* their settings stay on each machine, and a commit may have some */
+        check_out_missing(sh, git);
+    good = good && st_git_read(git, &listing, "ls-files", "--modified", "-z");
     git->environment = NULL;
     (void)st_file_remove(index);
 

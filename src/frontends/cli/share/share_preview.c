@@ -7,12 +7,12 @@
 #include "frontends/cli/share/share.h"
 
 #include "api/commits/git_tips.h"
-#include "api/internal/front_agents.h"
 #include "api/internal/front_files.h"
 #include "api/internal/front_links.h"
 #include "api/internal/front_sharing.h"
 #include "api/internal/ledger_home.h"
 #include "api/internal/public_remote.h"
+#include "api/internal/replica_states.h"
 #include "base/util/hash_map.h"
 #include "base/util/text_encoding.h"
 #include "base/util/text_scan.h"
@@ -200,16 +200,29 @@ static bool is_host_name(const char *name)
     return strcmp(host, name) == 0;
 }
 
+/* OpenClaw's memory travels as a copy under its machine's name. So a machine that takes the name replaces that copy. */
+static void warn_of_earlier_memory(struct share *sh, json_t *theirs)
+{
+    const char *folder =
+        cli_format(sh->c, ST_MEMORY_COPIES "%s/", sh->name != NULL ? sh->name : sh->new_name);
+    for (void *at = json_object_iter(theirs); at != NULL; at = json_object_iter_next(theirs, at))
+        if (strstr(json_object_iter_key(at), folder) != NULL)
+            (void)cli_append(sh->warnings,
+                             out_json_line("this machine's memory will replace %s, which is that "
+                                           "of the earlier one; have your agent take it over first",
+                                           json_object_iter_key(at)));
+}
+
 /* AGENT@REPLICA must mean one machine. A replica that exists keeps its name. */
 static int check_name(struct share *sh, strata *replica)
 {
     struct cli *c = sh->c;
     const char *name = sh->new_name;
-    if (sh->s != NULL || !st_replica_is_known(replica, name))
+    if (sh->s != NULL || !st_replica_name_is_in_use(replica, name))
         return 0;
 
     if (sh->name == NULL) {
-        for (unsigned n = 2; sh->name == NULL || st_replica_is_known(replica, sh->name); n++)
+        for (unsigned n = 2; sh->name == NULL || st_replica_name_is_in_use(replica, sh->name); n++)
             sh->name =
                 cli_format(c, "%.*s-%u", STRATA_AGENT_SIZE_MAX - NAME_SUFFIX_SIZE_MAX, name, n);
         cli_note(c, "another replica has the name %s, so this one will be %s", name, sh->name);
@@ -217,10 +230,12 @@ static int check_name(struct share *sh, strata *replica)
     }
 
     if (!is_host_name(name))
-        return cli_error(c, STRATA_CONFLICT,
-                         "nothing was changed; choose another --name. To replace that replica, "
-                         "first run `strata init --name NAME` in a clone",
-                         "another replica has the name %s", name);
+        return cli_error(
+            c, STRATA_CONFLICT,
+            "nothing was changed; choose another --name. If that machine is gone, first "
+            "run `strata sync --retire NAME` on another one, or `strata init --name NAME` in a "
+            "clone",
+            "another replica has the name %s", name);
 
     /* It may be this machine's earlier replica. */
     cli_warn(
@@ -258,6 +273,8 @@ static int read_remote(struct share_survey *p)
     }
     if (code == STRATA_OK)
         status = check_name(sh, replica);
+    if (code == STRATA_OK && sh->s == NULL)
+        warn_of_earlier_memory(sh, p->theirs);
     if (code == STRATA_OK)
         p->replica = replica;
     else

@@ -513,8 +513,9 @@ static const char *describe_branch(struct share *sh)
 {
     if (sh->remote.branch == NULL)
         return "begin the Git branch with an empty commit that all machines have in common";
-    return cli_format(sh->c, "begin the Git branch at %s/%s, and leave the files as they are",
-                      sh->remote.name, sh->remote.branch);
+    return cli_format(sh->c, "begin the Git branch at %s/%s, and %s", sh->remote.name,
+                      sh->remote.branch,
+                      sh->has_clients ? "change no file" : "check out missing files");
 }
 
 static bool has_ledger_file(struct share *sh)

@@ -39,6 +39,7 @@ command_tests += {'share-clients-kills': files('share_clients_kills.bats')}
 test('share-clients-kills-search', search, args: ['env', 'KILL_SEED={seed}', bats.full_path(), files('share_clients_kills.bats')],
   env: cli_env + in_memory, depends: [programs, strata_mortal], suite: 'searches', timeout: search_timeout)
 command_tests += {'share-commits': files('share_commits.bats')}
+command_tests += {'share-machines': files('share_machines.bats')}
 command_tests += {'share-mishaps': files('share_mishaps.bats')}
 command_tests += {'share-service': files('share_service.bats')}
 command_tests += {'share-slow-line': files('share_slow_line.bats')}

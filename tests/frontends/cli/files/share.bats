@@ -293,14 +293,11 @@ rule_is() { # rule_is FOLDER [ON, DAYS, DROP]
     backup a
     same "$(grep -c 'strata:queue\|water' a/QUEUE.md)" 2
 
-    # A commit of c would delete one file of a, and then overwrite the other.
+    # A commit of c would overwrite a file of a.
     put c/IDENTITY.md 'I am c.'
     try 0 -C c share "$HUB" --yes --name c --except IDENTITY.md
-    has "$stderr" "the remote's branch has .editorconfig"
+    has "$stderr" "the remote's branch has IDENTITY.md,"
     run ! git -C c rev-parse -q --verify HEAD
-    git -C c checkout -q "origin/$(git -C a branch --show-current)" -- .editorconfig
-    try 0 -C c share --yes
-    has "$stderr" "the remote's branch has IDENTITY.md"
 
     git -C a rm -q --cached IDENTITY.md && git -C a commit -qm own && git -C a push -q
     try 0 -C c share --yes

@@ -134,6 +134,7 @@ END
 
 @test "what was staged at the join does not override a later commit" {
     put a/.gitignore '*.pyc'
+    put b/.gitignore '*.log'
     put a/app.py 'limit = 10'
     create
     git -C a add -A && git -C a commit -qm one && git -C a push -q
