@@ -100,6 +100,9 @@ void format_case_describe(struct found_case *c);
 /* Those with a "notice" in the evidence. */
 int notice_cases_find(struct case_search *all);
 void notice_case_describe(struct found_case *c);
+/* Those with a "job" in the evidence. */
+int reworded_job_cases_find(struct case_search *all);
+void reworded_job_case_describe(struct found_case *c);
 
 int stranded_cases_find(struct case_search *all);
 int stranded_case_describe(strata *s, struct found_case *c);

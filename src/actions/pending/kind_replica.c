@@ -74,6 +74,8 @@ int replica_cases_find(struct case_search *all)
         code = replica_git_cases_find(all);
     if (code == STRATA_OK)
         code = notice_cases_find(all);
+    if (code == STRATA_OK)
+        code = reworded_job_cases_find(all);
     if (code == STRATA_OK && !all->ledger_damaged)
         code = format_case_find(all);
     return code == STRATA_OK ? st_replicas_overdue_each(all->s, add_overdue, all) : code;
@@ -136,6 +138,20 @@ static int describe_public(strata *s, struct found_case *c)
     return code;
 }
 
+static int describe_by_its_file(strata *s, struct found_case *c)
+{
+    int code = show_own_state(s, c);
+    if (strcmp(c->subject, CASE_FORMAT_SUBJECT) == 0)
+        format_case_describe(c);
+    else if (json_object_get(c->evidence, "notice") != NULL)
+        notice_case_describe(c);
+    else if (json_object_get(c->evidence, "job") != NULL)
+        reworded_job_case_describe(c);
+    else
+        replica_git_case_describe(c);
+    return code;
+}
+
 int replica_case_describe(strata *s, struct found_case *c)
 {
     if (strcmp(c->subject, PUBLIC_SUBJECT) == 0)
@@ -144,21 +160,8 @@ int replica_case_describe(strata *s, struct found_case *c)
         return describe_failing(s, c);
     if (json_object_get(c->evidence, "ahead_ms") != NULL)
         return describe_clock(s, c);
-    if (strcmp(c->subject, CASE_FORMAT_SUBJECT) == 0) {
-        int code = show_own_state(s, c);
-        format_case_describe(c);
-        return code;
-    }
-    if (json_object_get(c->evidence, "notice") != NULL) {
-        int code = show_own_state(s, c);
-        notice_case_describe(c);
-        return code;
-    }
-    if (strncmp(c->subject, "git-", 4) == 0) {
-        int code = show_own_state(s, c);
-        replica_git_case_describe(c);
-        return code;
-    }
+    if (json_object_get(c->evidence, "replica") == NULL)
+        return describe_by_its_file(s, c);
 
     case_show(c, "state", out_replica_line(json_object_get(c->evidence, "replica")).text);
     json_auto_t *advice = out_json_line("run `strata doctor` on that machine; if it is gone for "

@@ -30,6 +30,7 @@ program_sources += files(
   'kind_refusal.c',
   'kind_replica.c',
   'kind_replica_git.c',
+  'kind_reworded_job.c',
   'kind_silent.c',
   'kind_stop.c',
   'kind_stranded.c',

@@ -273,6 +273,31 @@ class Turns(Gateways):
         self.assertTrue(pi.runs(isolated(text="Write another brief")))
         self.assertTrue(box.runs(HEARTBEAT, "check box") and pi.runs(HEARTBEAT, "check pi"))
 
+    def test_a_reworded_job_is_one_item_until_it_is_answered_or_has_one_text(self):
+        box, pi = self.two_gateways()
+
+        def items():
+            for m in box, pi, box:
+                m.sh("strata sync")
+            here, there = ({item["evidence"]["job"]: item for item in m.data("pending")["cases"]} for m in (box, pi))
+            self.assertEqual([item["id"] for item in here.values()], [item["id"] for item in there.values()])
+            return here
+
+        def runs(name):
+            return [box.runs(isolated(name, "With the weather")), pi.runs(isolated(name))]
+
+        self.assertTrue(box.runs(HEARTBEAT, "check box") and pi.runs(HEARTBEAT, "check pi"))
+        for name in "same", "different", "aligned":
+            self.assertEqual(runs(name), [True, True])
+        found = items()
+        self.assertEqual(sorted(found), ["aligned", "different", "same"])
+
+        for name in "same", "different":
+            box.sh(next(answer["command"] for answer in found[name]["answers"] if answer["name"] == name))
+        self.assertFalse(pi.runs(isolated("aligned", "With the weather")))
+        self.assertEqual(items(), {})
+        self.assertEqual([runs("same"), runs("different")], [[True, False], [True, True]])
+
     def test_a_skipped_turn_loses_no_system_event(self):
         box, pi = self.two_gateways()
         box.runs(HEARTBEAT)
@@ -361,6 +386,11 @@ class Turns(Gateways):
 
 
 class OneGateway(Gateways):
+    def test_init_asks_what_an_earlier_yes_has_left_open(self):
+        m = self.machine("box")
+        m.at_terminal("strata init --agents")
+        self.assertLessEqual({"wake", "skip-heartbeats"}, set((m.tree / ".git/strata/wired").read_text().split()))
+
     def test_only_a_scheduled_heartbeat_without_events_is_idle(self):
         m = self.machine("box", "--skip-heartbeats")
         m.boot()

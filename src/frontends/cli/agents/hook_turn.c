@@ -5,7 +5,8 @@
  *   out   {"run": false, "note": "skipped, since box has run it (turn/3f9a.../7)"}
  *   in    done
  *
- * `job` is a JSON array with what makes two jobs the same. It begins with the agent and the job's name.
+ * `job` is a JSON array with what makes two jobs the same. It begins with the agent and the job's name, and
+ * ends with its text.
  * A job with an interval has `every_ms` in place of `cron` and `zone`. For the other members, see struct st_turn_job.
  * If the ledger has granted the run, this process holds it until more input comes. Anything but `done` frees the
  * run for another Gateway. So does the end of the input, which is how a Gateway's death shows.
@@ -21,9 +22,12 @@
 #include "api/internal/scheduled_turns.h"
 #include "base/pure/time_zone.h"
 #include "engine/core/agent_address.h"
+#include "engine/core/own_entities.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <signal.h>
+#include <stdlib.h>
 
 /* Between two readings of a run that is active elsewhere. Each is a fetch. Milliseconds. */
 #define WAIT_MS 5000
@@ -86,6 +90,38 @@ static void report_skipped(struct cli *c, const struct st_turn_job *job)
         "scratch. To exempt a whole machine, run `strata init --agents --no-take-turns` there.");
 }
 
+static bool fact_is(strata *s, const char *attribute, const char *value)
+{
+    strata_attribute fact;
+    return strata_fact_get(s, ST_REPLICAS_ENTITY, attribute, 0, &fact) == STRATA_OK &&
+           fact.shown != NULL && strcmp(fact.shown->value, value) == 0;
+}
+
+/* Tells the other replicas this Gateway's text; see ST_JOB_PREFIX. Returns the identity under which the job takes turns. */
+static const char *share_wording(struct cli *c, const char *identity)
+{
+    strata_status status;
+    json_auto_t *parts = json_loads(identity, 0, NULL);
+    const char *name = json_string_value(json_array_get(parts, 1));
+    if (name == NULL || strata_status_get(c->s, &status) != STRATA_OK)
+        return identity;
+
+    (void)json_array_remove(parts, json_array_size(parts) - 1);
+    char *textless = json_dumps(parts, JSON_COMPACT);
+    out_need_memory(textless != NULL);
+    const char *job =
+        cli_format(c, ST_JOB_PREFIX "%016" PRIx64, st_checksum(textless, strlen(textless)));
+    free(textless);
+
+    const strata_op op = {
+        STRATA_SET, ST_REPLICAS_ENTITY, cli_format(c, "%s.%s", job, status.replica),
+        cli_format(c, "%016" PRIx64 " %s", st_checksum(identity, strlen(identity)), name),
+        .value_size = STRATA_NUL};
+    if (!fact_is(c->s, op.attribute, op.value))
+        (void)strata_write(c->s, &op, 1, 0, NULL, NULL); /* the next turn tries again */
+    return fact_is(c->s, job, ST_JOB_IS_SAME) ? job : identity;
+}
+
 static bool gateway_gives_up(void)
 {
     return is_ending || st_fd_wait(fileno(stdin), WAIT_MS) != 0;
@@ -129,7 +165,7 @@ int hook_turn(struct cli *c)
     json_int_t previous_ms = json_integer_value(json_object_get(h.input, "previous_ms"));
     const json_t *offset = json_object_get(h.input, "offset_s");
     int64_t offset_s = json_integer_value(offset) % ST_DAY_S;
-    const struct st_turn_job job = {
+    struct st_turn_job job = {
         .identity = hook_text(h.input, "job"),
         .may_wait = json_is_true(json_object_get(h.input, "may_wait")),
         .previous_ms = previous_ms > 0 ? (uint64_t)previous_ms : 0,
@@ -139,8 +175,12 @@ int hook_turn(struct cli *c)
         .offset_s = json_is_integer(offset) ? &offset_s : NULL,
         .second = (uint8_t)json_integer_value(json_object_get(h.input, "second")),
     };
-    if (job.identity != NULL && hook_open_for_gateway(c) && has_to_ask(c->s))
+    if (job.identity != NULL && hook_open_for_gateway(c) && has_to_ask(c->s)) {
+        /* Only a heartbeat does not wait. Its text has its machine's chores, so it is meant to differ. */
+        if (job.may_wait)
+            job.identity = share_wording(c, job.identity);
         take_turn(c, &job);
+    }
 
     json_decref(h.arguments);
     json_decref(h.input);
