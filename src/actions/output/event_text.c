@@ -3,7 +3,6 @@
 
 #include "actions/output/file_changes.h"
 #include "actions/output/print_lines.h"
-#include "actions/output/timeline_entry.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -55,12 +54,6 @@ void out_put_event(FILE *f, const strata_event *event)
         break;
     case STRATA_COUNT:
         say_put(f, "count %s %+" PRId64, say_name(event->entity).text, event->delta);
-        break;
-    case STRATA_SEEN:
-        if (out_event_begins_epoch(event))
-            say_put(f, "began a new epoch, as after a restart");
-        else
-            say_put(f, "received records from another replica");
         break;
     case STRATA_ACK:
         say_put(f, "an overwritten value was marked as seen");

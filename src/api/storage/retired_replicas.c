@@ -24,13 +24,9 @@ static bool is_called(strata *s, uint64_t replica, const char *copy)
 {
     char id[17];
     snprintf(id, sizeof id, "%016" PRIx64, replica);
-    if (strcmp(copy, id) == 0)
-        return true;
-    if (strcmp(copy, st_lib_replica_name(s, replica)) != 0)
-        return false;
-
-    /* A name passes from a replica that is gone to the one that replaces it. */
-    return !st_replica_has_gone(s, replica) || !st_replica_name_is_in_use(s, copy);
+    bool has_name = strcmp(copy, st_lib_replica_name(s, replica)) == 0;
+    bool is_replaced = st_replica_has_gone(s, replica) && st_replica_name_is_in_use(s, copy);
+    return strcmp(copy, id) == 0 || (has_name && !is_replaced);
 }
 
 int st_lib_copy_retire(strata *s, const struct st_sync *y, const char *copy)

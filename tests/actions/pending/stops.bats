@@ -190,15 +190,14 @@ second_copy() {
     cp -a . ../copy
     cd ../copy
     strata fact set a b d
-    try 0 log
+    try 0 log --all
     has "$output" "began a new epoch"
     hasnt "$output" received
-    try 0 log --all
-    hasnt "$output" received
 
-    try 0 -C ../pi log
-    has "$output" "received records from another replica"
+    try 0 -C ../pi log --all
+    has "$output" "it received records"
     hasnt "$output" epoch
+    hasnt "$(strata -C ../pi log)$(strata -C ../pi log --since 1h)" received
 }
 
 @test "a budget that cannot tell its period" {

@@ -477,8 +477,7 @@ static void put_next_steps(struct share *sh)
     }
     if (!has_hooks) {
         cli_line("  set up the agents' clients:     strata init --agents");
-        cli_line("    (its hooks tell Strata what an agent has read, so an outdated save needs no "
-                 "guess)");
+        cli_line("    (only their hooks tell Strata what an agent has read, and who has saved)");
     }
     cli_line("  hear of conflicts and outages:  strata notify add --url "
              "https://ntfy.sh/YOUR-SECRET-TOPIC");

@@ -273,7 +273,7 @@ static int read_remote(struct share_survey *p)
     }
     if (code == STRATA_OK)
         status = check_name(sh, replica);
-    if (code == STRATA_OK && sh->s == NULL)
+    if (sh->s == NULL)
         warn_of_earlier_memory(sh, p->theirs);
     if (code == STRATA_OK)
         p->replica = replica;
