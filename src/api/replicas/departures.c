@@ -103,21 +103,21 @@ bool st_replica_has_gone(strata *s, uint64_t replica)
     return has_gone;
 }
 
-struct name_search {
+struct wanted_name {
     strata *s;
     const char *name;
 };
 
 static enum st_code stop_at_user(void *arg, uint64_t replica, uint64_t)
 {
-    const struct name_search *search = arg;
+    const struct wanted_name *search = arg;
     bool has_name = strcmp(st_lib_replica_name(search->s, replica), search->name) == 0;
     return has_name && !st_replica_has_gone(search->s, replica) ? ST_EXISTS : ST_OK;
 }
 
 bool st_replica_name_is_in_use(strata *s, const char *name)
 {
-    return st_lib_names_each(s, stop_at_user, &(struct name_search){s, name}) != ST_OK;
+    return st_lib_names_each(s, stop_at_user, &(struct wanted_name){s, name}) != ST_OK;
 }
 
 int st_replica_note_retired(strata *s, uint64_t replica)
