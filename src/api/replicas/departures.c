@@ -93,6 +93,33 @@ bool st_replica_is_gone(strata *s, uint64_t replica)
     return state.has_left || is_retired;
 }
 
+bool st_replica_has_gone(strata *s, uint64_t replica)
+{
+    if (st_lib_begin(s) != STRATA_OK)
+        return false;
+
+    bool has_gone = st_replica_is_gone(s, replica);
+    st_lib_end(s);
+    return has_gone;
+}
+
+struct wanted_name {
+    strata *s;
+    const char *name;
+};
+
+static enum st_code stop_at_user(void *arg, uint64_t replica, uint64_t)
+{
+    const struct wanted_name *search = arg;
+    bool has_name = strcmp(st_lib_replica_name(search->s, replica), search->name) == 0;
+    return has_name && !st_replica_has_gone(search->s, replica) ? ST_EXISTS : ST_OK;
+}
+
+bool st_replica_name_is_in_use(strata *s, const char *name)
+{
+    return st_lib_names_each(s, stop_at_user, &(struct wanted_name){s, name}) != ST_OK;
+}
+
 int st_replica_note_retired(strata *s, uint64_t replica)
 {
     int code = st_lib_begin(s);
