@@ -42,4 +42,5 @@ library_sources += files(
   'sync_remote.c',
   'sync_report.c',
   'sync_service.c',
+  'taking_back.c',
 )

@@ -2,7 +2,10 @@
 #include "actions/dispatch/parse_times.h"
 
 #include "actions/output/escapes_and_times.h"
+#include "base/os/terminal.h"
 #include "base/pure/rfc3339.h"
+#include "base/pure/time_zone.h"
+#include "base/util/text_scan.h"
 #include "strata.h"
 
 #include <ctype.h>
@@ -64,6 +67,12 @@ void typed_span_write(uint64_t ms, char text[TYPED_SPAN_SIZE])
 
 /* --- times ------------------------------------------------------------------------------------ */
 
+static int64_t utc_ms_of(int64_t local_ms)
+{
+    int64_t guess_s = local_ms / 1000 - st_local_offset_s(local_ms / 1000);
+    return local_ms - 1000 * st_local_offset_s(guess_s);
+}
+
 static bool parse_time(const char *text, bool end_of_day, int64_t *ms)
 {
     struct st_rfc3339 t;
@@ -74,8 +83,39 @@ static bool parse_time(const char *text, bool end_of_day, int64_t *ms)
     bool is_day = t.separator == 0 && t.zone.n == 0;
     bool is_time =
         t.has_seconds && t.fraction_size != strlen(".") && st_rfc3339_has_strict_zone(&t);
+    bool is_local = t.separator != 0 && t.zone.n == 0;
     *ms = st_rfc3339_ms(&t) + (is_day && end_of_day ? 86400000 - 1 : 0);
-    return t.date.year >= 1970 && is_in_month && (is_day || is_time);
+
+    /* `log` prints no fraction, so its time stands for the whole second. */
+    if (is_local)
+        *ms = utc_ms_of(*ms) + (end_of_day && t.has_seconds && t.fraction_size == 0 ? 999 : 0);
+    return t.date.year >= 1970 && is_in_month && (is_day || is_time || is_local);
+}
+
+/* "12:27", "noon", "today" or "yesterday 18:00". Without a day, it is the last time that the clock showed that. */
+static bool parse_recent_time(const char *text, bool end_of_day, int64_t *ms)
+{
+    struct st_str rest = st_str_of(text);
+    bool is_yesterday = st_take_text(&rest, "yesterday"),
+         has_day = is_yesterday || st_take_text(&rest, "today");
+    const char *clock = st_line_trim(rest).p;
+    if (strcmp(clock, "noon") == 0)
+        clock = "12:00";
+    else if (has_day && rest.n == 0)
+        clock = end_of_day ? "23:59:59" : "00:00";
+
+    int64_t now_s = (int64_t)out_now_ms() / 1000,
+            today = (now_s + st_local_offset_s(now_s)) / ST_DAY_S;
+    for (int64_t day = today - is_yesterday;; day--) {
+        struct st_date date = st_date_of(day);
+        char whole[64];
+        (void)snprintf(whole, sizeof whole, "%04d-%02d-%02d %s%.20s", (int)date.year,
+                       (int)date.month, (int)date.day, strcspn(clock, ":") == 1 ? "0" : "", clock);
+        if (!parse_time(whole, end_of_day, ms))
+            return false;
+        if (has_day || *ms / 1000 <= now_s)
+            return true;
+    }
 }
 
 bool typed_past_read(const char *text, bool end_of_day, uint64_t *ms)
@@ -84,7 +124,8 @@ bool typed_past_read(const char *text, bool end_of_day, uint64_t *ms)
     uint64_t age;
     if (typed_span_read(text, &age))
         at = (int64_t)out_now_ms() - (int64_t)age;
-    else if (!parse_time(text, end_of_day, &at) || at < 0)
+    else if (!(parse_time(text, end_of_day, &at) || parse_recent_time(text, end_of_day, &at)) ||
+             at < 0)
         return false;
 
     *ms = at > 0 ? (uint64_t)at : 1;
@@ -95,7 +136,7 @@ bool typed_future_read(const char *text, uint64_t *ms)
 {
     uint64_t delay;
     if (!typed_span_read(text, &delay))
-        return typed_past_read(text, false, ms);
+        return parse_time(text, false, &(int64_t){0}) && typed_past_read(text, false, ms);
 
     *ms = out_now_ms() + delay;
     return true;

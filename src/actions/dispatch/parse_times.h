@@ -12,7 +12,8 @@
 #define TYPED_NUMBER_WRONG "%s takes a whole number, not `%s`"
 #define TYPED_SPAN_WRONG   "%s takes a duration such as 500ms, 10s, 5m, 2h or 7d, not `%s`"
 #define TYPED_PAST_WRONG                                                                           \
-    "%s takes a time such as 2026-11-23, 2026-11-23T10:00:00Z or 2h (ago), not `%s`"
+    "%s takes a time such as 2026-11-23, 2026-11-23T10:00:00Z, 12:27, yesterday or 2h (ago), not " \
+    "`%s`"
 
 /* "500ms", "10s", "5m", "2h", "7d", "1w"; a bare number means seconds. */
 bool typed_span_read(const char *text, uint64_t *ms);
@@ -24,7 +25,7 @@ bool typed_period_read(const char *text, int *per);
 #define TYPED_SPAN_SIZE 24
 void typed_span_write(uint64_t ms, char text[TYPED_SPAN_SIZE]);
 
-/* RFC 3339, a day in UTC, or an age such as "2h". A day means its first millisecond, or with
+/* RFC 3339, a local time, a day in UTC, or an age such as "2h". A day means its first millisecond, or with
  * end_of_day its last. The library takes 0 for "no bound", so the result is at least 1. */
 bool typed_past_read(const char *text, bool end_of_day, uint64_t *ms);
 /* The same, but a duration is a delay from now. */

@@ -5,5 +5,6 @@ program_sources += files(
   'read_facts.c',
   'revert.c',
   'search_words.c',
+  'take_back.c',
   'write_facts.c',
 )

@@ -1,20 +1,40 @@
 /* revert.c - the action `revert`. */
-#include "actions/dispatch/action.h"
-
+#include "actions/facts/take_back.h"
+#include "actions/output/authors.h"
 #include "api/internal/front_files.h"
 #include "api/internal/front_links.h"
 
 static const struct param param_file = {
     .name = "file",
-    .placeholder = "FILE|DIR/",
+    .placeholder = "PATH",
     .type = PARAM_WORD,
-    .traits = PARAM_REQUIRED,
+};
+static const struct param param_author = {
+    .name = "by",
+    .option = "--by",
+    .placeholder = "NAME",
+    .help = OUT_BY_HELP,
+    .type = PARAM_WORD,
+};
+static const struct param param_from = {
+    .name = "since",
+    .option = "--since",
+    .placeholder = "T",
+    .help = "take back the changes from this time on: 2h, noon, yesterday 18:00",
+    .type = PARAM_PAST,
+};
+static const struct param param_up_to = {
+    .name = "until",
+    .option = "--until",
+    .placeholder = "T",
+    .help = "only up to this time",
+    .type = PARAM_PAST_END,
 };
 static const struct param param_back_to = {
     .name = "to",
     .option = "--to",
     .placeholder = "T",
-    .help = "the time of the text that comes back: 2h, 2026-11-23, or RFC 3339",
+    .help = "the time of the text that comes back: 2h, 12:27, or as `strata log` prints it",
     .type = PARAM_PAST_END,
 };
 static const struct param param_dry_run = {
@@ -38,12 +58,6 @@ static const char *const change_names[] = {
     [ST_REVERT_KEPT] = "kept",
     [ST_REVERT_DROPPED] = "dropped",
 };
-
-static bool lists_files(const struct action_call *call)
-{
-    return out_ends_with(action_text(call, &param_file), "/") ||
-           action_given(call, &param_dry_run) || action_given(call, &param_only_deleted);
-}
 
 static int add_file(void *files, const struct st_reverted_file *file)
 {
@@ -84,11 +98,12 @@ static void note_vanished(struct action_call *call)
                     say_count(count, "file is", "files are").text);
 }
 
-static int revert_files(struct action_call *call)
+/* `queue` is the result of taking back the tasks of the queues there; NULL: there are none. */
+static int revert_files(struct action_call *call, const char *path, const json_t *queue)
 {
     json_auto_t *files = json_array();
     const struct st_revert_request request = {
-        .path = action_text(call, &param_file),
+        .path = path,
         .as_of_ms = action_number(call, &param_back_to, 0),
         .is_dry_run = action_given(call, &param_dry_run),
         .only_deleted = action_given(call, &param_only_deleted),
@@ -96,11 +111,12 @@ static int revert_files(struct action_call *call)
         .arg = files,
     };
     int code = st_files_revert(call->s, &request);
-    if (code != STRATA_OK)
+    if (code != STRATA_OK && !(code == STRATA_NOT_FOUND && queue != NULL))
         return code;
     note_vanished(call);
 
     bool differs =
+        json_is_true(json_object_get(queue, "changed")) ||
         count_files(files, ST_REVERT_RESTORED) + count_files(files, ST_REVERT_REPLACED) > 0;
     size_t dropped_count = count_files(files, ST_REVERT_DROPPED);
     const char *dropped = action_format(call, "%s cannot go back, because that version was dropped",
@@ -112,9 +128,11 @@ static int revert_files(struct action_call *call)
             dropped);
     if (dropped_count > 0)
         action_note(call, "%s", dropped);
-    return action_pack(
-        call, "{s:o,s:b,s:b,s:O}", "file", out_json_text(request.path, strlen(request.path)),
-        "changed", differs && !request.is_dry_run, "dry_run", request.is_dry_run, "files", files);
+    return action_pack(call, "{s:o,s:b,s:b,s:O,s:O*,s:O*}", "file",
+                       out_json_text(request.path, strlen(request.path)), "changed",
+                       differs && !request.is_dry_run, "dry_run", request.is_dry_run, "files",
+                       files, "tasks", json_object_get(queue, "tasks"), "queue_lines",
+                       json_object_get(queue, "queue_lines"));
 }
 
 /* ", replacing 2 lines by ann, bob" */
@@ -153,6 +171,8 @@ static void put_files(struct action_call *call, FILE *f)
     const json_t *files = json_object_get(call->result, "files");
     for (size_t i = 0; !call->caller.quiet && i < json_array_size(files); i++)
         put_file(call, f, json_array_get(files, i));
+    if (!call->caller.quiet)
+        take_back_put_queue(f, call->result);
 
     const char *outcome = action_given(call, &param_dry_run) ? "dry run: nothing was changed"
                                                              : "later edits stay in the history";
@@ -165,34 +185,78 @@ static void put_files(struct action_call *call, FILE *f)
 
 /* --- the action ------------------------------------------------------------------------------- */
 
-static int revert(struct action_call *call)
+static int revert_to_time(struct action_call *call, struct st_take_back *queues)
 {
-    if (!action_given(call, &param_back_to))
-        return action_usage(call, "--to TIME is missing: which version of the file should come "
-                                  "back? To revert a task, use `strata undo`");
-
     uint64_t to_ms = action_number(call, &param_back_to, 0), now_ms = out_now_ms();
-    if (to_ms / 1000 > now_ms / 1000) /* a time without a fraction covers its whole second */
+    if (to_ms / 1000 > now_ms / 1000)
         action_warn(
-            call,
-            "%s is in the future; it is now %s. Z means UTC, but `strata log` prints local time. "
-            "Give an age such as `--to 2h`, or replace Z with your offset, such as +02:00",
+            call, "%s is in the future; it is now %s. Z means UTC, so leave it out of a local time",
             say_stamp(to_ms).text, say_stamp(now_ms).text);
-    if (lists_files(call))
-        return revert_files(call);
+
+    bool only_deleted = action_given(call, &param_only_deleted);
+    queues->since_ms = to_ms + 1;
+    queues->only_queues = true;
+    int code = only_deleted ? STRATA_OK : take_back_run(call, queues);
+    json_auto_t *queue = call->result;
+    call->result = NULL;
+    if (code != STRATA_OK)
+        return code;
 
     const char *file = action_text(call, &param_file);
+    if (!out_ends_with(file, "/") && st_path_on_disk(call->caller.dir, file) == ST_DISK_DIRECTORY)
+        file = action_format(call, "%s/", file);
+    if (out_ends_with(file, "/") || queues->is_dry_run || only_deleted || queues->has_queue)
+        return revert_files(call, file, queues->has_queue ? queue : NULL);
+
     bool changed;
-    int code = strata_file_revert(call->s, file, to_ms, &changed);
+    code = strata_file_revert(call->s, file, to_ms, &changed);
     if (code != STRATA_OK)
         return code;
     return action_pack(call, "{s:o,s:b}", "file", out_json_text(file, strlen(file)), "changed",
                        changed);
 }
 
+static int revert(struct action_call *call)
+{
+    const char *const paths[] = {action_text(call, &param_file), NULL};
+    struct st_take_back request = {action_text(call, &param_author),
+                                   action_number(call, &param_from, 0),
+                                   action_number(call, &param_up_to, 0), paths,
+                                   .is_dry_run = action_given(call, &param_dry_run)};
+    bool selects = request.by != NULL || request.since_ms != 0 || request.until_ms != 0;
+    bool goes_to_time =
+        action_given(call, &param_back_to) || action_given(call, &param_only_deleted);
+    if (selects && (goes_to_time || request.since_ms == 0))
+        return action_usage(call,
+                            "give --since TIME to take back changes, without --to and --deleted");
+    if (selects)
+        return take_back_run(call, &request);
+
+    if (!action_given(call, &param_back_to))
+        return action_usage(call, "--to TIME is missing: which version of the file should come "
+                                  "back? To revert a task, use `strata undo`");
+    return paths[0] != NULL ? revert_to_time(call, &request)
+                            : action_usage(call, "PATH is missing; `.` is this folder");
+}
+
+static void put_taken_back(struct action_call *call, FILE *f)
+{
+    if (!call->caller.quiet)
+        take_back_put(call->s, f, call->result, false);
+    if (json_object_get(call->result, "undo_command") != NULL)
+        action_say_done(call, NULL, "to undo this: %s", out_json_get(call->result, "undo_command"));
+    else
+        action_say_done(call, NULL, "%snothing was changed",
+                        action_given(call, &param_dry_run) ? "dry run: " : "");
+}
+
 static void revert_text(struct action_call *call, FILE *f)
 {
-    if (lists_files(call)) {
+    if (action_given(call, &param_from)) {
+        put_taken_back(call, f);
+        return;
+    }
+    if (json_object_get(call->result, "files") != NULL) {
         put_files(call, f);
         return;
     }
@@ -206,17 +270,23 @@ static void revert_text(struct action_call *call, FILE *f)
 const struct action revert_actions[] = {
     {
         .name = "revert",
-        .params = {&param_file, &param_back_to, &param_only_deleted, &param_dry_run},
+        .params = {&param_file, &param_back_to, &param_only_deleted, &param_author, &param_from,
+                   &param_up_to, &param_dry_run},
         .offered = TO_CLI | TO_PAGE,
         .run = revert,
         .text = revert_text,
-        .summary = "bring back an older text of a tracked file or directory",
-        .details =
-            "Records a new edit under your name, so you can revert that too. `strata blame "
-            "FILE --as-of T` shows the text first.\n\n"
-            "With DIR/, deleted files come back too. Files created after T stay as they are.",
-        .examples = {{"strata revert MEMORY.md --to 2h", "the text of two hours ago"},
-                     {"strata revert ./ --to 1d --dry-run", "what would come back from yesterday"}},
+        .summary = "take back an author's changes, or bring back the files of an earlier time",
+        .details = "--since takes back changes of files, tasks and facts, and keeps all others. If "
+                   "somebody has changed "
+                   "the same line later, that version stays, and is listed. `strata diff` with the "
+                   "same options shows it first.\n\n"
+                   "--to brings back the text of a file, or of all files in a directory and its "
+                   "queue. Deleted files "
+                   "come back too. Files created after T stay as they are.\n\n"
+                   "Both record new edits under your name, so you can revert those too.",
+        .examples = {{"strata revert --by server --since noon", "take back what one machine did"},
+                     {"strata revert MEMORY.md --to 2h", "the text of two hours ago"},
+                     {"strata revert . --to 1d --dry-run", "what would come back from yesterday"}},
     },
     {0},
 };

@@ -417,12 +417,15 @@ static void put_heading(strata *s, FILE *f, const json_t *change)
     (void)fputc('\n', f);
 }
 
-static void put_diff_line(FILE *f, struct st_str line)
+void out_put_hunks(FILE *f, const char *hunks)
 {
-    tone_set(f, tone_of_diff_line(line));
-    out_put_with_tabs(f, line);
-    tone_set(f, TONE_PLAIN);
-    (void)fputc('\n', f);
+    for (struct st_str rest = st_str_of(hunks); rest.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        tone_set(f, tone_of_diff_line(line));
+        out_put_with_tabs(f, line);
+        tone_set(f, TONE_PLAIN);
+        (void)fputc('\n', f);
+    }
 }
 
 void out_put_file_changes(strata *s, FILE *f, const json_t *changes)
@@ -432,7 +435,6 @@ void out_put_file_changes(strata *s, FILE *f, const json_t *changes)
         if (i > 0)
             (void)fputc('\n', f);
         put_heading(s, f, change);
-        for (struct st_str rest = st_str_of(out_json_get(change, "diff")); rest.n > 0;)
-            put_diff_line(f, st_take_until(&rest, '\n'));
+        out_put_hunks(f, out_json_get(change, "diff"));
     }
 }

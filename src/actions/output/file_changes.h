@@ -35,5 +35,6 @@ int out_file_changes_since(strata *s, const struct out_changes_query *query, jso
 
 /* For people: a line that says who did what, and the diff. */
 void out_put_file_changes(strata *s, FILE *f, const json_t *changes);
+void out_put_hunks(FILE *f, const char *hunks);
 
 #endif

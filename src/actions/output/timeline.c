@@ -12,10 +12,11 @@
  */
 #include "actions/output/timeline.h"
 
+#include "actions/output/authors.h"
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/timeline_bookkeeping.h"
 #include "actions/output/timeline_entry.h"
-#include "api/internal/file_history.h"
+#include "api/internal/taking_back.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
 #include "engine/strong/rules/glob.h"
@@ -109,14 +110,12 @@ static bool touches(const char *file, const char *wanted)
 
 static bool may_be_by(const struct timeline *t, const strata_event *e)
 {
-    const char *by = t->q->by;
-    if (is_wanted(e->agent, by))
+    if (t->q->by == NULL)
         return true;
 
     struct st_change_origin origin = st_change_origin(e->agent, e->replica, e->id, e->time_ms);
     (void)snprintf(origin.writer, sizeof origin.writer, "%s", st_event_presumed_writer(e));
-    const char *user = st_git_user_of(&t->names.users, &origin);
-    return user != NULL && strcmp(user, by) == 0;
+    return st_author_fits(t->q->by, e->agent, st_git_user_of(&t->names.users, &origin), e->replica);
 }
 
 static bool event_may_fit(const struct timeline *t, const strata_event *e)
@@ -147,10 +146,7 @@ static bool command_may_fit(const struct timeline *t, const strata_command *k)
         return false;
     if (q->file != NULL && !touches(k->key, q->file))
         return false;
-
-    /* What happens by itself has no agent in its entry. */
-    bool fits_agent = is_wanted(k->agent, q->by) || is_wanted(k->person, q->by) || q->by[0] == '\0';
-    return fits_agent && is_wanted(k->key, q->key) && is_wanted(out_kind_of_command(k), q->kind);
+    return is_wanted(k->key, q->key) && is_wanted(out_kind_of_command(k), q->kind);
 }
 
 /* --- reading a window ------------------------------------------------------------------------- */
@@ -350,7 +346,7 @@ static bool fits(const struct timeline *t, const struct item *item)
     if (json_is_null(e) || (q->hides_internal && out_entry_is_internal(e, item->is_automatic)))
         return false;
 
-    bool is_by_author = has(e, "agent", q->by) || (q->by[0] != '\0' && has(e, "author", q->by));
+    bool is_by_author = out_entry_is_by(t->s, e, q->by);
     return item->time_ms >= q->since_ms && (q->until_ms == 0 || item->time_ms <= q->until_ms) &&
            is_by_author && is_of_task(t, e) && has(e, "key", q->key) && has(e, "kind", q->kind) &&
            (q->file == NULL || touches(out_json_get(e, "file"), q->file));

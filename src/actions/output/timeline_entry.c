@@ -305,7 +305,8 @@ json_t *out_entry_of_command(const strata_command *k)
     return entry_of((struct sentence){
         w->kind, w->member != NULL ? k->key + numbered : k->successor, w->action, detail,
         .member = w->member, .id = id, .agent = k->person[0] != '\0' ? k->person : k->agent,
-        .replica = "", .machine = more->machine, .time_ms = k->time_ms,
+        .replica = more->machine != NULL ? more->machine : "", .machine = more->machine,
+        .time_ms = k->time_ms,
         .passive = out_ends_with(k->command, "lapse") || strcmp(k->command, "expire") == 0});
 }
 

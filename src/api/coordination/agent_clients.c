@@ -8,6 +8,7 @@
  * All else about a client is in clients/, which belongs to the program. These variables are here
  * because other programs call strata_session_find() too.
  */
+#include "api/internal/taking_back.h"
 #include "base/os/other_process.h"
 #include "strata.h"
 
@@ -30,6 +31,14 @@ static const struct client_variables {
     {"openclaw", .session = "STRATA_OPENCLAW_SESSION", .process = "STRATA_OPENCLAW_PID"},
     {"cursor", .session = "CURSOR_CONVERSATION_ID"},
 };
+
+bool st_is_client_name(struct st_str name)
+{
+    for (const struct client_variables *v = known; v < known + sizeof known / sizeof *known; v++)
+        if (st_str_equal(name, st_str_of(v->client)))
+            return true;
+    return false;
+}
 
 static const char *value_of(const char *variable)
 {

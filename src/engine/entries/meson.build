@@ -28,5 +28,6 @@ library_sources += files(
   'text_merge.c',
   'tidy.c',
   'times.c',
+  'without_changes.c',
   'write.c',
 )

@@ -6,11 +6,12 @@
 #include "engine/eventual/checkpoint.h"
 
 /* In the order of their bits. */
-static const char *const flag_words[] = {"continues", "anew",    "restored",   "whole",
-                                         "unmerged",  "full",    "unfinished", "verify",
-                                         "typed",     "appended"};
+static const char *const flag_words[] = {"continues", "anew",     "restored",   "whole",
+                                         "unmerged",  "full",     "unfinished", "verify",
+                                         "typed",     "appended", "adopted"};
 #define FLAG_COUNT (sizeof flag_words / sizeof *flag_words)
 #define UNDOES     "undoes:"
+#define REVERTS    "reverts:"
 #define SAVED      "saved:"
 #define AS         "as:"
 #define COMMIT     "commit:"
@@ -40,6 +41,10 @@ struct st_op st_save_header_op(const struct st_save_header *header, struct st_bu
     if (header->undone_ms != 0) {
         st_buf_add_text(text, " " UNDOES);
         st_buf_add_u64(text, header->undone_ms);
+    }
+    if (header->reverted.n > 0) {
+        st_buf_add_text(text, " " REVERTS);
+        st_buf_add_str(text, header->reverted);
     }
     if (header->saved_ms != 0) {
         st_buf_add_text(text, " " SAVED);
@@ -96,6 +101,8 @@ static bool parse(const struct st_op *op, struct st_save_header *out)
                 header.flags |= 1U << i;
         if (st_take_text(&word, UNDOES))
             (void)st_take_decimal(&word, ST_U53_MAX, &header.undone_ms);
+        if (st_take_text(&word, REVERTS))
+            header.reverted = st_take_front(&word, word.n);
         if (st_take_text(&word, SAVED))
             (void)st_take_decimal(&word, ST_U53_MAX, &header.saved_ms);
         if (st_take_text(&word, CHOOSES))

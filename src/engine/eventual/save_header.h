@@ -14,6 +14,7 @@
  *             latest of the merged saves. "commit:CHECKSUM:KEY" marks an import, with the text in its commit, and
  *             a hash that names its change. "saved:MS" is the file's modification time, if that is well before the record.
  *             "chooses:ID" marks an answer that keeps one of the versions which the file had of that conflict.
+ *             "reverts:REPLICA:FROM:TO,.." takes back what each of those replicas did to the file from one time to the other.
  *             Unknown words are ignored.
  *
  * The operation changes no row. Releases before 0.9.0 keep it as an unknown one, also in their snapshots.
@@ -39,6 +40,7 @@ enum st_save_flag {
     ST_SAVE_TYPED =
         256, /* "typed": a writer has made its new lines here. No commit, copy or answer has brought them. */
     ST_SAVE_APPENDED = 512, /* "appended": `strata append` has typed them, so not even `cp` has */
+    ST_SAVE_ADOPTED = 1024, /* "adopted": the file had this text before its replica tracked it */
 };
 
 struct st_save_header {
@@ -51,6 +53,7 @@ struct st_save_header {
     uint64_t saved_ms;                  /* 0: none */
     uint64_t merged_ms, merged_replica; /* see "as:"; 0: none */
     uint64_t chosen_conflict;           /* see "chooses:"; 0: none */
+    struct st_str reverted;             /* what follows "reverts:"; borrowed */
     unsigned flags;
     char presumed_writer[ST_AGENT_SIZE_MAX + 1]; /* only for display; "": none */
 };

@@ -233,13 +233,18 @@ static void find_repeats(struct st_view_call *c, struct st_queue_layout *layout)
     st_view_allocated(c, st_map_release(&note_counts));
 }
 
+void st_layout_name(const char *path, const char *channel, char out[ST_LAYOUT_NAME_SIZE])
+{
+    char both[ST_PATH_SIZE + ST_NAME_SIZE_MAX + 1];
+    snprintf(both, sizeof both, "%s\n%s", path, channel);
+    short_hash(st_str_of(both), out);
+}
+
 void st_layout_load(struct st_view_call *c, const char *path, uint64_t replica,
                     struct st_queue_layout *out)
 {
     *out = (struct st_queue_layout){0};
-    st_buf_reset(&c->text);
-    st_buf_printf(&c->text, "%s\n%s", path, c->src->subject);
-    short_hash(keep_text(c), out->queue);
+    st_layout_name(path, c->src->subject, out->queue);
 
     struct layout_loading loading = {c, out, replica};
     struct st_str entity = ST_STR(ST_LAYOUT_ENTITY);

@@ -47,9 +47,11 @@ struct st_layout_lines {
     size_t count, cap;
 };
 
+#define ST_LAYOUT_NAME_SIZE 9
+
 /* Its strings live as long as the call that has loaded it. A zeroed one is empty. */
 struct st_queue_layout {
-    char queue[9];
+    char queue[ST_LAYOUT_NAME_SIZE];
     struct st_layout_lines lines; /* by position */
     struct st_map removed;        /* the hashes of the texts that were removed */
     bool is_recorded;             /* it has a line, or had one */
@@ -58,6 +60,8 @@ struct st_queue_layout {
 
 /* --- queue_layout.c --------------------------------------------------------------------------- */
 
+/* QUEUE in the names of its attributes. */
+void st_layout_name(const char *path, const char *channel, char out[ST_LAYOUT_NAME_SIZE]);
 /* Reads the layout of the file at `path`. `replica` is the id of this one. */
 void st_layout_load(struct st_view_call *c, const char *path, uint64_t replica,
                     struct st_queue_layout *out);

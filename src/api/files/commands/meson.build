@@ -4,6 +4,7 @@ library_sources += files(
   'appended_files.c',
   'differences.c',
   'file_merge_driver.c',
+  'file_take_back.c',
   'hooks.c',
   'join_answer.c',
   'memory_tracking.c',

@@ -43,9 +43,6 @@ int strata_file_revert(strata *s, const char *path, uint64_t as_of_ms, bool *cha
         return code;
     st_removals_are_ordered(s);
     code = st_tracked_entry(s, path, &e);
-    if (code != STRATA_OK && st_is_directory(st_path_in(s->dir, "%s", path).text))
-        st_lib_hint_format(s, "to name a directory, end it with a slash: %s/",
-                           st_lib_shell_word(s, path));
     if (code == STRATA_OK) /* an edit that is not recorded yet belongs in the history */
         code = st_document_update(s, e, ST_VIEW_DIRTY);
     if (code == STRATA_OK)
@@ -109,7 +106,7 @@ static int read_past(struct st_tracked *t, uint64_t as_of_ms, struct past_file *
 
     ST_AUTO(st_past_text_release) struct st_past_text then = {0};
     if (code == STRATA_OK)
-        code = st_tracked_read_past(t, as_of_ms, false, &then);
+        code = st_tracked_read_past(t, as_of_ms, &then);
     if (code != STRATA_OK)
         return code;
 
@@ -244,10 +241,7 @@ static int revert_files(strata *s, const struct st_revert_request *request)
         if (is_above_targets && st_followed_target(s, files.list[i].path) == NULL)
             continue; /* its project is not on this machine */
 
-        const struct st_file_entry *e = st_files_entry(s, files.list[i].path);
-        enum st_scope scope = files.list[i].scope;
-        bool is_received = scope == ST_SCOPE_DIRECTORY || scope == ST_SCOPE_PATTERN;
-        if (e != NULL ? e->kind == ST_ENTRY_FILE : is_received)
+        if (st_path_candidate_is_tracked(s, &files.list[i]))
             code = revert_file(&r, files.list[i].path);
     }
     if (code != STRATA_OK || r.file_count > 0)

@@ -1,5 +1,7 @@
 /* version_list.c - lists the shared files, and the versions of each. It needs no archive: a snapshot
  * keeps every edit that is not dropped, and the deletion of a deleted file. */
+#include "api/files/commands/version_list.h"
+
 #include "api/facts/facts.h"
 #include "api/files/commands/tracking.h"
 #include "api/files/list/entry_state.h"
@@ -72,8 +74,7 @@ static enum st_code list_file(strata *s, const char *path, struct listed_files *
     return code;
 }
 
-/* `where` has no slash at its end if it names a folder that is gone. */
-static bool is_at_or_below(const char *path, const char *where)
+bool st_path_is_at_or_below(const char *path, const char *where)
 {
     struct st_str rest = st_str_of(path);
     return st_path_is_within(path, where) || (st_take_text(&rest, where) && rest.p[0] == '/');
@@ -90,7 +91,7 @@ enum st_on_disk st_path_on_disk(const char *dir, const char *given)
     return st_is_file(full.text) ? ST_DISK_FILE : ST_DISK_NOTHING;
 }
 
-static int find_place(strata *s, const char *given, char where[ST_PATH_SIZE])
+int st_files_find_place(strata *s, const char *given, char where[ST_PATH_SIZE])
 {
     bool lacks_slash =
         st_path_on_disk(s->dir, given) == ST_DISK_DIRECTORY && !st_path_is_directory(given);
@@ -105,7 +106,7 @@ static int list_files(strata *s, const char *given, struct listed_files *files)
     char where[ST_PATH_SIZE] = "./";
     int code = st_files_list(s);
     if (code == STRATA_OK && given != NULL)
-        code = find_place(s, given, where);
+        code = st_files_find_place(s, given, where);
     if (code == STRATA_OK)
         code = st_lib_begin(s);
     if (code != STRATA_OK)
@@ -117,7 +118,7 @@ static int list_files(strata *s, const char *given, struct listed_files *files)
     const struct st_buf *paths = &files->paths;
     enum st_code got = st_tracked_paths_below(s, where, &files->paths);
     for (size_t at = 0; got == ST_OK && at < paths->n; at += strlen(paths->p + at) + 1)
-        if (is_at_or_below(paths->p + at, where))
+        if (st_path_is_at_or_below(paths->p + at, where))
             got = list_file(s, paths->p + at, files);
     return st_lib_end_with(s, got);
 }

@@ -261,3 +261,10 @@ int st_path_candidates_judge(strata *s, struct st_path_candidates *all)
             code = apply_rule(s, &r->list[i], all);
     return code;
 }
+
+bool st_path_candidate_is_tracked(strata *s, const struct st_path_candidate *file)
+{
+    const struct st_file_entry *e = st_files_entry(s, file->path);
+    bool is_received = file->scope == ST_SCOPE_DIRECTORY || file->scope == ST_SCOPE_PATTERN;
+    return e != NULL ? e->kind == ST_ENTRY_FILE : is_received;
+}

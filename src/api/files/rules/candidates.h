@@ -44,6 +44,8 @@ void st_path_candidates_add(struct st_path_candidates *all, struct st_path_candi
 void st_path_candidates_release(struct st_path_candidates *all);
 /* Runs Git only for new names, and for all of them together. */
 int st_path_candidates_judge(strata *s, struct st_path_candidates *all);
+/* Whether this worktree has a judged file, or would receive it. */
+bool st_path_candidate_is_tracked(strata *s, const struct st_path_candidate *file);
 /* Adds the entry of a candidate that a rule takes. NULL: see the error. */
 struct st_file_entry *st_path_candidate_track(strata *s, const struct st_path_candidate *candidate);
 

@@ -15,6 +15,7 @@
 
 #include "api/files/versions/saves.h"
 #include "api/internal/people.h"
+#include "api/internal/taking_back.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -43,6 +44,38 @@ bool st_workspace_has_peers(strata *s)
 {
     ST_ENTER_OR(s, false);
     return st_lib_knows_replica(s, NULL);
+}
+
+/* --- selecting -------------------------------------------------------------------------------- */
+
+bool st_is_machine_name(strata *s, const char *name)
+{
+    ST_ENTER_OR(s, false);
+    return st_lib_knows_replica(s, name);
+}
+
+/* A session is CLIENT-NUMBER, and its sub-agent SESSION.NUMBER. */
+static bool is_or_belongs_to(const char *author, struct st_str name)
+{
+    if (author == NULL || !st_text_has_prefix(st_str_of(author), name))
+        return false;
+
+    const char *rest = author + name.n;
+    bool is_part = rest[0] == '.' || (rest[0] == '-' && st_is_client_name(name));
+    return rest[0] == '\0' || (is_part && rest[1] >= '0' && rest[1] <= '9');
+}
+
+bool st_author_fits(const char *by, const char *agent, const char *author, const char *replica)
+{
+    if (by == NULL || strcmp(by, replica) == 0)
+        return true;
+
+    /* A Git user may have an @ in the name, so only that of this machine counts. */
+    struct st_str name = st_str_of(by);
+    const char *at = strrchr(by, '@');
+    if (at != NULL && strcmp(at + 1, replica) == 0)
+        name.n = (size_t)(at - by);
+    return at == by ? name.n == 0 : is_or_belongs_to(agent, name) || is_or_belongs_to(author, name);
 }
 
 /* --- reading ---------------------------------------------------------------------------------- */

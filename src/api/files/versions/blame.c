@@ -344,7 +344,7 @@ int st_tracked_line_each(struct st_tracked *t, uint64_t as_of_ms, st_file_line_v
         return code;
 
     ST_AUTO(st_saves_release) struct st_saves h = st_saves_begin(t, UINT64_MAX);
-    struct st_save_set set = as_of_ms != 0 ? st_saves_as_of(&h, as_of_ms, true) : ST_ALL_SAVES;
+    struct st_save_set set = as_of_ms != 0 ? st_saves_as_of(&h, as_of_ms) : ST_ALL_SAVES;
     if (st_save_lacks_text(st_saves_get(&h, set.first)))
         st_saves_check(&h, st_history_refuse_dropped(t->s, t->entity));
     struct st_str text = st_saves_merge(&h, set, NULL);

@@ -6,8 +6,7 @@
 #include "api/files/versions/save_sets.h"
 #include "api/files/versions/save_texts.h"
 
-int st_tracked_read_past(struct st_tracked *t, uint64_t as_of_ms, bool names_save,
-                         struct st_past_text *out)
+int st_tracked_read_past(struct st_tracked *t, uint64_t as_of_ms, struct st_past_text *out)
 {
     *out = (struct st_past_text){.text = st_buf_new()};
     int code = st_lib_begin(t->s);
@@ -15,8 +14,7 @@ int st_tracked_read_past(struct st_tracked *t, uint64_t as_of_ms, bool names_sav
         return code;
 
     ST_AUTO(st_saves_release) struct st_saves h = st_saves_begin(t, t->now.edits);
-    struct st_save_set set =
-        as_of_ms != 0 ? st_saves_as_of(&h, as_of_ms, names_save) : ST_ALL_SAVES;
+    struct st_save_set set = as_of_ms != 0 ? st_saves_as_of(&h, as_of_ms) : ST_ALL_SAVES;
     out->has_edits = !st_set_is_empty(set);
     st_buf_add_str(&out->text, st_saves_merge(&h, set, NULL));
 
@@ -51,6 +49,6 @@ int st_tracked_read_as_of(struct st_tracked *t, uint64_t as_of_ms, struct st_pas
     if (code == STRATA_OK && as_of_ms == 0 && t->merge.is_dropped)
         code = st_tracked_refuse_dropped(t);
     if (code == STRATA_OK)
-        code = st_tracked_read_past(t, as_of_ms, true, out);
+        code = st_tracked_read_past(t, as_of_ms, out);
     return code == STRATA_OK && !out->has_edits ? st_tracked_refuse_early_time(t) : code;
 }

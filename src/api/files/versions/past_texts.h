@@ -11,10 +11,9 @@ struct st_past_text {
     struct st_buf text;       /* the same, with concurrent saves merged */
 };
 
-/* Needs t->text. With `names_save`, the exact time of a save gives its author's text. Release *out in any case. */
-int st_tracked_read_past(struct st_tracked *t, uint64_t as_of_ms, bool names_save,
-                         struct st_past_text *out);
-/* The same with `names_save`, but it reads t->text, and refuses a time before the first save. A time of 0 is now. */
+/* Needs t->text. Release *out in any case. */
+int st_tracked_read_past(struct st_tracked *t, uint64_t as_of_ms, struct st_past_text *out);
+/* The same, but it reads t->text, and refuses a time before the first save. A time of 0 is now. */
 int st_tracked_read_as_of(struct st_tracked *t, uint64_t as_of_ms, struct st_past_text *out);
 int st_tracked_refuse_early_time(struct st_tracked *t);
 int st_tracked_refuse_dropped(struct st_tracked *t);

@@ -71,15 +71,11 @@ uint64_t st_saves_count_edits(struct st_saves *h, struct st_save_set set)
 }
 
 /* An older save may arrive after a newer one, so each is looked at. */
-static struct st_save_set saves_until(struct st_saves *h, uint64_t time_ms, bool names_save)
+static struct st_save_set saves_until(struct st_saves *h, uint64_t time_ms)
 {
     ST_AUTO(st_buf_release) struct st_buf flags = st_buf_new();
-    for (size_t age = 0; st_saves_reach(h, age); age++) {
-        uint64_t saved_ms = st_saves_get(h, age)->time.ms;
-        if (names_save && saved_ms == time_ms)
-            return st_saves_ancestry(h, age);
-        st_buf_add_char(&flags, (char)(saved_ms <= time_ms));
-    }
+    for (size_t age = 0; st_saves_reach(h, age); age++)
+        st_buf_add_char(&flags, (char)(st_saves_get(h, age)->time.ms <= time_ms));
     return st_saves_set(h, 0, &flags);
 }
 
@@ -93,9 +89,9 @@ static bool is_earlier_merge_without_base(struct st_saves *h, struct st_save_set
     return h->lacks_base;
 }
 
-struct st_save_set st_saves_as_of(struct st_saves *h, uint64_t time_ms, bool names_save)
+struct st_save_set st_saves_as_of(struct st_saves *h, uint64_t time_ms)
 {
-    struct st_save_set set = saves_until(h, time_ms, names_save);
+    struct st_save_set set = saves_until(h, time_ms);
     bool is_dropped = st_resets_lack_time(&h->resets, time_ms) ||
                       st_save_lacks_text(st_saves_get(h, set.first)) ||
                       !st_sets_equal(st_saves_readable(h, set), set) ||

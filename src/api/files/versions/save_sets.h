@@ -12,9 +12,8 @@ bool st_sets_equal(struct st_save_set a, struct st_save_set b);
 struct st_save_set st_saves_union(struct st_saves *h, struct st_save_set a, struct st_save_set b);
 struct st_save_set st_saves_common(struct st_saves *h, struct st_save_set a, struct st_save_set b);
 uint64_t st_saves_count_edits(struct st_saves *h, struct st_save_set set);
-/* The saves that any replica had made by a time. With `names_save`, the exact time of a save gives its ancestry.
- * Fails if that version is dropped. */
-struct st_save_set st_saves_as_of(struct st_saves *h, uint64_t time_ms, bool names_save);
+/* The saves that any replica had made by a time. Fails if that version is dropped. */
+struct st_save_set st_saves_as_of(struct st_saves *h, uint64_t time_ms);
 /* The saves that `set` has and `other` lacks. */
 struct st_save_list st_saves_beyond(struct st_saves *h, struct st_save_set set,
                                     struct st_save_set other);

@@ -164,6 +164,7 @@ static void load(struct st_saves *h, struct st_save *save, const struct st_recor
     save->is_repair = st_str_equal(r->agent, ST_STR(ST_REPAIR_AGENT));
     save->has_header = st_save_header_read(r, header);
     header->parents = keep_bytes(h, header->parents, header->parent_count * sizeof(struct st_dot));
+    header->reverted = keep_text(h, header->reverted);
     if (!save->has_header)
         header->flags = st_older_save_flags(r);
     if (save->checkpoint != NULL)

@@ -1,6 +1,7 @@
 /* shared_files.c - see shared_files.h. */
 #include "frontends/cli/files/shared_files.h"
 
+#include "actions/output/authors.h"
 #include "actions/output/file_changes.h"
 #include "actions/output/tones.h"
 #include "actions/pending/overlaps.h"
@@ -264,6 +265,15 @@ static void put_sizes(const json_t *changes)
     }
 }
 
+static void put_author(const json_t *row)
+{
+    cli_line("%s: %s, +%lld -%lld lines, %s", out_json_get(row, "by"),
+             say_count(out_json_get_u64(row, "files"), "file", "files").text,
+             json_integer_value(json_object_get(row, "added")),
+             json_integer_value(json_object_get(row, "removed")),
+             say_count(out_json_get_u64(row, "tasks"), "task", "tasks").text);
+}
+
 int shared_files_diff(struct cli *c, uint64_t since_ms, bool only_sizes)
 {
     /* Without an argument, the NULL that ends them stands for all files. */
@@ -277,14 +287,25 @@ int shared_files_diff(struct cli *c, uint64_t since_ms, bool only_sizes)
         if (code != STRATA_OK)
             return cli_fail(c, code);
     }
-    if (c->json)
-        return cli_pack(c, "{s:O}", "changes", c->list);
 
+    json_auto_t *authors = json_array();
+    bool is_of_folder =
+        c->arg_count == 0 || (st_text_lists(ST_STR(". ./"), ' ', st_str_of(c->args[0])));
+    int code = is_of_folder ? out_author_summary(c->s, since_ms, authors) : STRATA_OK;
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_pack(c, "{s:O,s:O}", "changes", c->list, "authors", authors);
+
+    for (size_t i = 0; i < json_array_size(authors); i++)
+        put_author(json_array_get(authors, i));
+    if (json_array_size(authors) > 0)
+        cli_put("\n");
     if (only_sizes)
         put_sizes(c->list);
     else
         out_put_file_changes(c->s, stdout, c->list);
-    if (json_array_size(c->list) == 0)
+    if (json_array_size(c->list) + json_array_size(authors) == 0)
         cli_note(c, "nothing has changed since %s", st_local_time(since_ms).text);
     return 0;
 }

@@ -5,6 +5,8 @@
  * through our memory. But Git prints the bytes of a file as they are, and an agent wrote those. So at a
  * terminal we read the diff once before. If it could steer the terminal, we print it ourselves, spelled out.
  */
+#include "actions/facts/take_back.h"
+#include "actions/output/authors.h"
 #include "actions/output/range_output.h"
 #include "actions/output/summaries/report.h"
 #include "actions/output/tones.h"
@@ -42,6 +44,9 @@ static const struct cli_option opt_with_text = {"--with-text", 0, NULL,
                                                 "with --json: add the first 2.5 MB of the diff", 0};
 static const struct cli_option opt_diff_since = {
     "--since", 0, "T", "compare shared files with their text at this time (1d, 2026-11-23)", 0};
+
+static const struct cli_option opt_diff_by = {"--by", 0, "NAME", OUT_BY_HELP, 0};
+static const struct cli_option opt_diff_until = {"--until", 0, "T", "only up to this time", 0};
 
 struct shown_spans {
     struct cli *c;
@@ -543,18 +548,40 @@ static int answer(struct shown_spans *spans)
     return show_spans(spans, words);
 }
 
+/* The dry run of `revert`, so the two cannot differ. */
+static int diff_selected(struct cli *c, struct st_take_back *request)
+{
+    ST_AUTO(action_release) struct action_call call = {.s = c->s};
+    int code = take_back_run(&call, request);
+    if (code != STRATA_OK)
+        return call.error.code != STRATA_OK ? cli_fail_action(c, &call.error) : cli_fail(c, code);
+    if (c->json)
+        return cli_json(c, json_incref(call.result));
+
+    take_back_put(c->s, stdout, call.result, !cli_given(c, &opt_stat));
+    return 0;
+}
+
 static int diff_shared_files(struct cli *c)
 {
-    uint64_t since_ms = cli_time(c, &opt_diff_since, false);
+    struct st_take_back request = {cli_value(c, &opt_diff_by), cli_time(c, &opt_diff_since, false),
+                                   cli_time(c, &opt_diff_until, true), c->args, .is_dry_run = true};
+    if (!cli_given(c, &opt_diff_since))
+        cli_usage(c, "--by and --until need --since TIME");
     for (size_t i = 0; i < c->args_before_dashes; i++)
         if (c->args[i][0] == '-')
             cli_usage(c, "with --since, `strata diff` takes no options for Git");
-    return cli_open(c) != 0 ? c->status : shared_files_diff(c, since_ms, cli_given(c, &opt_stat));
+    if (cli_open(c) != 0)
+        return c->status;
+    if (request.by != NULL || request.until_ms != 0)
+        return diff_selected(c, &request);
+    return shared_files_diff(c, request.since_ms, cli_given(c, &opt_stat));
 }
 
 static int cmd_diff(struct cli *c)
 {
-    if (cli_given(c, &opt_diff_since))
+    if (cli_given(c, &opt_diff_since) || cli_given(c, &opt_diff_by) ||
+        cli_given(c, &opt_diff_until))
         return diff_shared_files(c);
 
     size_t task = task_argument(c);
@@ -585,7 +612,7 @@ static int cmd_diff(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_diff_commands[] = {
-    {"diff", "[TASK] [-- PATH...]", 0, CLI_REPEATS_MAX, {&opt_stat, &opt_with_text, &opt_diff_since},
+    {"diff", "[TASK] [-- PATH...]", 0, CLI_REPEATS_MAX, {&opt_stat, &opt_with_text, &opt_diff_since, &opt_diff_by, &opt_diff_until},
      "show the change of a task, or all that the last run landed",
      "The task may have landed, wait to land, be in review, or have failed. If its work is not "
      "submitted yet, you see its worktree, including uncommitted files.\n\n"
@@ -594,11 +621,13 @@ const struct cli_command cli_diff_commands[] = {
      "-U10. If a diff has control characters, a terminal gets them spelled out, without a "
      "pager.\n\n"
      "With --json, it gives the ranges of commits, and the number of files and lines.\n\n"
-     "With --since, the arguments are shared files or directories. Without one, it shows all.",
+     "With --since, the arguments are shared files or directories. Without one, it shows all, "
+     "after a line for each author. With --by or --until, it shows what `strata revert` would take back.",
      {{"strata diff --stat", "the files that the last run has changed"},
       {"strata diff 7", "the change of task 7"},
       {"strata diff 7 -w -- src", "a part of it, with an option of Git"},
-      {"strata diff plan.md --since 1d", "what any replica has changed in a shared file"}},
+      {"strata diff plan.md --since 1d", "what any replica has changed in a shared file"},
+      {"strata diff --by server --since noon", "what one machine has changed"}},
      cmd_diff, CLI_READS | CLI_PASSES_ALL | CLI_PAGE_READS},
     {0},
 };

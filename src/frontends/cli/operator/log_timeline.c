@@ -1,5 +1,5 @@
 /* log_timeline.c - `log --all` and its filters. */
-#include "actions/output/timeline.h"
+#include "actions/output/authors.h"
 #include "api/internal/file_history.h"
 #include "api/internal/front_links.h"
 #include "base/os/terminal.h"
@@ -14,7 +14,7 @@ const struct cli_option opt_since_cursor = {"--since", 0, "T",
                                             "number from the first column of `strata log`",
                                             0};
 const struct cli_option opt_timeline = {"--all", 0, NULL, "show everything in one timeline", 0};
-const struct cli_option opt_log_by = {"--by", 0, "NAME", "only what this agent or operator did", 0};
+const struct cli_option opt_log_by = {"--by", 0, "NAME", OUT_BY_HELP, 0};
 const struct cli_option opt_log_task = {"--task", 0, "N", "only this task and its operations", 0};
 const struct cli_option opt_log_file = {"--file", 0, "FILE",
                                         "only edits and reservations of this file or directory", 0};
@@ -194,6 +194,11 @@ int cli_timeline(struct cli *c)
     int code = read_page(c, &q, &page);
     if (code != STRATA_OK)
         return cli_fail(c, code);
+
+    /* With --follow, the author may be yet to come. */
+    json_auto_t *refusal = out_author_refusal(c->s, q.by, json_object_get(page, "entries"));
+    if (refusal != NULL && !cli_given(c, &opt_follow))
+        return cli_usage(c, "%s", json_string_value(refusal));
     if (c->json && !cli_given(c, &opt_follow))
         return cli_json(c, json_incref(page));
     put_entries(c, page);

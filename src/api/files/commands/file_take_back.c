@@ -1,0 +1,325 @@
+/*
+ * file_take_back.c - records one file without its selected changes. docs/internals/going-back.md has the design.
+ *
+ * It puts the changes since that time into one order, and engine/entries/without_changes.h does the rest. The new
+ * save names the changes that it takes back, so that a second run skips them.
+ */
+#include "api/files/commands/file_take_back.h"
+
+#include "api/files/recording/content.h"
+#include "api/files/recording/going_back.h"
+#include "api/files/recording/presence_write.h"
+#include "api/files/saves/drafts.h"
+#include "api/files/versions/file_kind.h"
+#include "api/files/versions/heads_merge.h"
+#include "api/files/versions/presence.h"
+#include "api/files/versions/readable_saves.h"
+#include "api/files/versions/save_sets.h"
+#include "api/files/versions/save_texts.h"
+#include "engine/entries/without_changes.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+/* Each state costs a text. With more changes than this, those of others that follow each other count as one. */
+#define SEPARATE_CHANGES_MAX 100
+/* The header has to fit into a value. Bytes. */
+#define REVERTED_SIZE_MAX (ST_VALUE_SIZE_MAX / 2)
+
+struct change {
+    const struct st_file_version *version;
+    const struct st_save *save; /* its last one; NULL: it has no edit, like a deletion */
+    bool is_selected, is_placed;
+    struct change *undone_by;
+};
+
+struct file_undo {
+    struct st_tracked t;
+    struct st_file_versions versions;
+    struct st_saves saves;
+    struct change *changes; /* one for each version, the newest first */
+    size_t count;           /* up to the oldest selected one */
+    struct st_buf states, reverted;
+    struct st_remaining_file remaining;
+    bool is_presumed;
+};
+
+static void file_undo_release(struct file_undo *u)
+{
+    st_buf_release(&u->states);
+    st_buf_release(&u->reverted);
+    st_buf_release(&u->remaining.text);
+    st_buf_release(&u->remaining.overlaps);
+    free(u->changes);
+    st_saves_release(&u->saves);
+    st_file_versions_release(&u->versions);
+    st_tracked_end(&u->t);
+}
+
+/* --- which changes go ------------------------------------------------------------------------- */
+
+bool st_take_back_selects(const struct st_take_back *request, const struct st_git_users *users,
+                          const struct st_change_origin *origin)
+{
+    bool is_too_late = request->until_ms != 0 && origin->time_ms > request->until_ms;
+    return origin->time_ms >= request->since_ms && !is_too_late &&
+           st_author_fits(request->by, origin->agent, st_git_user_of(users, origin),
+                          origin->replica);
+}
+
+/* A merge is nobody's change, and neither is the text that a file had before it was tracked. */
+static bool is_authored(const struct st_save *save)
+{
+    return save == NULL || (!save->is_repair && save->header.merged_ms == 0 &&
+                            (save->header.flags & ST_SAVE_ADOPTED) == 0);
+}
+
+static bool reverts(const struct change *undo, const struct change *earlier)
+{
+    const struct st_change_origin *origin = &earlier->version->origin;
+    for (struct st_str rest = undo->save != NULL ? undo->save->header.reverted : ST_STR("");
+         rest.n > 0;) {
+        struct st_str range = st_take_until(&rest, ','), digits = st_take_until(&range, ':');
+        uint64_t replica, from_ms, to_ms;
+        bool is_valid = digits.n == 16 && st_parse_hex64(digits.p, &replica) &&
+                        st_take_decimal(&range, INT64_MAX / 8, &from_ms) &&
+                        st_take_text(&range, ":") && st_take_decimal(&range, INT64_MAX / 8, &to_ms);
+        if (is_valid && replica == origin->replica_id && origin->time_ms >= from_ms &&
+            origin->time_ms <= to_ms)
+            return true;
+    }
+    return false;
+}
+
+/* What is taken back already stays so, even if the selection has the undo as well. */
+static void skip_undone(struct file_undo *u)
+{
+    struct change *end = u->changes + u->versions.count;
+    for (struct change *undo = u->changes; undo < end; undo++) {
+        bool is_undo = undo->save != NULL && undo->save->header.reverted.n > 0;
+        for (struct change *c = undo + 1; is_undo && undo->undone_by == NULL && c < end; c++) {
+            if (!reverts(undo, c))
+                continue;
+            undo->is_selected &= !c->is_selected;
+            c->is_selected = false;
+            c->undone_by = undo;
+        }
+    }
+}
+
+static void name_selected(struct file_undo *u)
+{
+    for (size_t i = 0; i < u->count && u->reverted.n < REVERTED_SIZE_MAX; i++) {
+        if (!u->changes[i].is_selected)
+            continue;
+
+        const struct st_change_origin *last = &u->versions.list[i].origin;
+        while (i + 1 < u->count && u->changes[i + 1].is_selected &&
+               u->versions.list[i + 1].origin.replica_id == last->replica_id)
+            i++;
+        st_buf_printf(&u->reverted, "%s%016" PRIx64 ":%" PRIu64 ":%" PRIu64,
+                      u->reverted.n > 0 ? "," : "", last->replica_id,
+                      u->versions.list[i].origin.time_ms, last->time_ms);
+    }
+}
+
+static void select_changes(struct file_undo *u, const struct st_take_back *request,
+                           const struct st_git_users *users)
+{
+    for (size_t i = 0; i < u->versions.count; i++) {
+        struct change *c = &u->changes[i];
+        const struct st_file_version *v = c->version = &u->versions.list[i];
+        if (v->edits_after > v->edits_before)
+            c->save = st_saves_get(&u->saves, st_saves_age_of_edit(&u->saves, v->edits_after));
+        c->is_selected = is_authored(c->save) && st_take_back_selects(request, users, &v->origin);
+    }
+    skip_undone(u);
+
+    for (size_t i = 0; i < u->versions.count; i++) {
+        const struct change *c = &u->changes[i];
+        bool is_import = c->save != NULL && c->save->header.imported != 0;
+        u->count = c->is_selected ? i + 1 : u->count;
+        u->is_presumed |= c->is_selected && c->version->origin.writer[0] != '\0' && !is_import;
+    }
+    name_selected(u);
+
+    /* If an undo was undone, the lines that came back are no work of whoever did that. So both go too. */
+    for (struct change *c = u->changes; c < u->changes + u->count; c++)
+        if (c->undone_by != NULL && (c->save == NULL || c->save->header.reverted.n > 0))
+            c->is_selected = c->undone_by->is_selected = true;
+}
+
+/* --- the states of the file ------------------------------------------------------------------- */
+
+/* The file after the changes that are placed so far. */
+struct placing {
+    struct file_undo *u;
+    struct st_save_set set;
+    struct st_file_state state;
+};
+
+static void add_state(struct placing *p)
+{
+    struct st_saves *h = &p->u->saves;
+    if (!st_sets_equal(st_saves_readable(h, p->set), p->set))
+        st_saves_check(h, ST_NOT_FOUND);
+
+    bool has_text = p->state.exists && !st_set_is_empty(p->set);
+    p->state.text = has_text ? st_saves_merge(h, p->set, NULL) : ST_STR("");
+    st_buf_add(&p->u->states, &p->state, sizeof p->state);
+}
+
+static void place(struct placing *p, struct change *c)
+{
+    bool is_deletion = c->version->change == ST_FILE_DELETED;
+    bool may_join =
+        c->is_selected || (p->u->count > SEPARATE_CHANGES_MAX && p->state.exists && !is_deletion);
+    bool is_at_start = p->u->states.n == 0 && !c->is_selected;
+    if (!is_at_start && !(may_join && p->state.is_selected == c->is_selected))
+        add_state(p);
+
+    if (c->save != NULL)
+        p->set =
+            st_saves_union(&p->u->saves, p->set, st_saves_ancestry(&p->u->saves, c->save->age));
+    p->state = (struct st_file_state){.exists = !is_deletion, .is_selected = c->is_selected};
+    c->is_placed = true;
+}
+
+/* A merge with a selected save may hide a concurrent one. So each save of others comes as early as it can. */
+static void place_concurrent(struct placing *p, const struct change *selected)
+{
+    struct st_saves *h = &p->u->saves;
+    for (size_t i = (size_t)(selected - p->u->changes); selected->save != NULL && i-- > 0;) {
+        struct change *c = &p->u->changes[i];
+        if (c->save == NULL)
+            return;
+        if (c->is_selected || c->is_placed ||
+            st_set_has(st_saves_ancestry(h, c->save->age), selected->save->age))
+            continue;
+
+        size_t first_part = st_saves_age_of_edit(h, c->version->edits_before + 1);
+        if (st_sets_equal(st_saves_union(h, p->set, st_saves_ancestors(h, first_part)), p->set))
+            place(p, c);
+    }
+}
+
+static void find_states(struct file_undo *u)
+{
+    const struct change *first = &u->changes[u->count - 1];
+    const struct st_file_version *v = first->version;
+    bool is_anew = first->save != NULL && (first->save->header.flags & ST_SAVE_ANEW) != 0;
+    struct placing p = {u, .set = ST_NO_SAVES};
+    p.state.exists = v->change != ST_FILE_ADDED && v->change != ST_FILE_RESTORED && !is_anew;
+    if (v->edits_before > 0)
+        p.set.first = p.set.end = st_saves_age_of_edit(&u->saves, v->edits_before);
+
+    for (size_t i = u->count; i-- > 0;) {
+        struct change *c = &u->changes[i];
+        if (c->version->follows_dropped)
+            st_saves_check(&u->saves, ST_NOT_FOUND);
+        if (c->is_selected)
+            place_concurrent(&p, c);
+        if (!c->is_placed)
+            place(&p, c);
+    }
+
+    /* A deletion does not hold against a concurrent edit. */
+    p.set = ST_ALL_SAVES;
+    p.state.exists = !st_tracked_is_deleted(&u->t);
+    add_state(&p);
+}
+
+static bool find_remaining(struct file_undo *u)
+{
+    struct st_file_course course = {.format = st_format_of(u->t.entity),
+                                    .rules = st_tracked_rules(&u->t),
+                                    .states = (const void *)u->states.p,
+                                    .count = u->states.n / sizeof *course.states};
+    bool is_whole = st_tracked_is_whole(&u->t);
+    for (size_t i = 0; i < course.count; i++) {
+        struct st_str text = course.states[i].text, texts[] = {text, text, text};
+        enum st_merge_unit unit = st_stored_merge_unit(st_tracked_name(&u->t), is_whole, texts);
+        course.unit = unit > course.unit ? unit : course.unit;
+    }
+    return !u->states.failed && !u->reverted.failed &&
+           st_file_without_changes(&course, &u->remaining);
+}
+
+/* --- recording -------------------------------------------------------------------------------- */
+
+static int record(struct file_undo *u)
+{
+    struct st_tracked *t = &u->t;
+    t->author = t->s->agent;
+    if (!u->remaining.exists)
+        return st_tracked_delete_version(t, t->now.edits);
+
+    /* Somebody else may have chosen the present line endings and mode. */
+    bool has_others = false;
+    for (size_t i = 0; i < u->count; i++)
+        has_others |= !u->changes[i].is_selected;
+    uint64_t before_ms = u->versions.list[u->count - 1].origin.time_ms - 1;
+
+    st_tracked_collect_past(t, st_buf_str(&u->remaining.text), has_others ? 0 : before_ms);
+    t->save.reverted = st_buf_str(&u->reverted);
+    return st_tracked_apply_past(t);
+}
+
+static struct st_taken_item describe(const struct file_undo *u, const char *path)
+{
+    const struct st_file_state *now =
+        (const struct st_file_state *)(const void *)(u->states.p + u->states.n) - 1;
+    struct st_str text = st_buf_str(&u->remaining.text);
+    struct st_taken_item item = {.name = path,
+                                 .present = st_stored_for_reader(now->text),
+                                 .remaining = st_stored_for_reader(text),
+                                 .overlaps = st_buf_str(&u->remaining.overlaps),
+                                 .is_presumed = u->is_presumed};
+    if (now->exists != u->remaining.exists)
+        item.change = now->exists ? "deleted" : "restored";
+    else if (!st_str_equal(now->text, text))
+        item.change = "reverted";
+    return item;
+}
+
+int st_file_take_back(strata *s, const struct st_take_back *request,
+                      const struct st_git_users *users, const char *path)
+{
+    ST_AUTO(file_undo_release)
+    struct file_undo u = {st_tracked_begin_unlisted(s, path), .states = st_buf_new(),
+                          .reverted = st_buf_new(),
+                          .remaining = {.text = st_buf_new(), .overlaps = st_buf_new()}};
+    int code = st_tracked_read(&u.t);
+    if (code == STRATA_OK)
+        code = st_file_versions_read(s, path, request->since_ms - 1, 0, &u.versions);
+    if (code != STRATA_OK || u.t.presence.is_view)
+        return code;
+
+    u.changes = calloc(u.versions.count + 1, sizeof *u.changes);
+    code = u.changes != NULL ? st_lib_begin(s) : st_lib_no_memory(s);
+    if (u.changes == NULL || code != STRATA_OK)
+        return code;
+
+    u.saves = st_saves_begin(&u.t, UINT64_MAX);
+    select_changes(&u, request, users);
+    if (u.count > 0)
+        find_states(&u);
+    bool is_dropped = u.saves.code == ST_NOT_FOUND || u.t.merge.is_dropped;
+    code = st_lib_end_with(s, is_dropped ? ST_OK : u.saves.code);
+    if (code != STRATA_OK || u.count == 0)
+        return code;
+    if (is_dropped)
+        return request->visit(request->arg,
+                              &(struct st_taken_item){.name = path, .why = "dropped"});
+    if (!find_remaining(&u))
+        return st_lib_no_memory(s);
+
+    struct st_taken_item item = describe(&u, path);
+    if (item.change != NULL && !request->is_dry_run) {
+        (void)st_files_draft_begin(s);
+        code = record(&u);
+        (void)st_files_draft_end(s);
+    }
+    bool is_news = item.change != NULL || item.overlaps.n > 0;
+    return code == STRATA_OK && is_news ? request->visit(request->arg, &item) : code;
+}
