@@ -89,15 +89,26 @@ static void cut_line(struct weave *w, size_t index)
     *last = index;
 }
 
+/* Whether most of these lines are ones that a selected change has cut. A few may be equal by chance. */
+static bool brings_lines_back(const struct weave *w, struct st_str added)
+{
+    size_t count = 0, back_count = 0;
+    while (added.n > 0) {
+        struct st_str text = take_line(&added);
+        count += has_words(text);
+        back_count += has_words(text) && w->lines[st_map_get(&w->last_cut, 0, text)].fate == CUT_BY_SELECTED;
+    }
+    return back_count > count / 2;
+}
+
 /* A line that somebody has moved is still the same one. And one that is back already must not return again. */
-static void find_equal_line(struct weave *w, size_t index)
+static void find_equal_line(struct weave *w, size_t index, bool may_be_back)
 {
     struct line *line = &w->lines[index];
     size_t *last = st_map_at(&w->last_cut, 0, line->text);
     struct line *cut = &w->lines[*last];
     bool is_moved = cut->cut_in == w->step && !is_blank(line->text);
-    bool is_back = cut->fate == CUT_BY_SELECTED && has_words(line->text);
-    if (*last == 0 || !(is_moved || is_back))
+    if (!is_moved && !(may_be_back && cut->fate == CUT_BY_SELECTED))
         return;
 
     cut->successor = index;
@@ -106,6 +117,8 @@ static void find_equal_line(struct weave *w, size_t index)
     if (w->is_selected)
         return;
 
+    if (line->predecessor != 0 && &w->lines[w->lines[line->predecessor].successor] == cut)
+        w->lines[line->predecessor].successor = index;
     line->origin = is_moved ? cut->origin : FROM_OTHER;
     cut->origin = FROM_START;
     cut->fate = GONE;
@@ -163,12 +176,13 @@ static size_t find_place(const struct weave *w, size_t start, size_t end, struct
 static void add_lines(struct weave *w, size_t start, size_t end, struct st_str added)
 {
     size_t first_new = w->count;
+    bool may_be_back = brings_lines_back(w, added);
     for (size_t place = find_place(w, start, end, added); added.n > 0; place = w->count++) {
         w->lines[w->count] = (struct line){.text = take_line(&added),
                                            .origin = w->is_selected ? FROM_SELECTED : FROM_OTHER,
                                            .next = w->lines[place].next};
         w->lines[place].next = w->count;
-        find_equal_line(w, w->count);
+        find_equal_line(w, w->count, may_be_back);
     }
     if (w->count > first_new)
         find_rewordings(w, start, end, first_new);
@@ -183,9 +197,11 @@ static void follow_cut(struct weave *w, const struct line *cut)
         add_overlap(w->overlaps, w->lines[cut->successor].text);
 
     for (size_t at = cut->predecessor; at != 0; at = w->lines[at].predecessor) {
-        if (!is_reworded && !st_str_equal(w->lines[at].text, cut->text))
+        struct line *earlier = &w->lines[at];
+        bool has_moved_away = w->lines[earlier->successor].fate != GONE;
+        if (has_moved_away || (!is_reworded && !st_str_equal(earlier->text, cut->text)))
             return;
-        w->lines[at].fate = GONE;
+        earlier->fate = GONE;
     }
 }
 

@@ -20,6 +20,7 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 /* Each state costs a text. With more changes than this, those of others that follow each other count as one. */
 #define SEPARATE_CHANGES_MAX 100
@@ -129,8 +130,9 @@ static void select_changes(struct file_undo *u, const struct st_take_back *reque
     for (size_t i = 0; i < u->versions.count; i++) {
         struct change *c = &u->changes[i];
         const struct st_file_version *v = c->version = &u->versions.list[i];
-        if (v->edits_after > v->edits_before)
-            c->save = st_saves_get(&u->saves, st_saves_age_of_edit(&u->saves, v->edits_after));
+        const struct st_save *save = v->edits_after > 0 ? st_saves_get(&u->saves, st_saves_age_of_edit(&u->saves, v->edits_after)) : NULL;
+        if (save != NULL && save->time.ms == v->origin.time_ms && v->change != ST_FILE_DELETED)
+            c->save = save;
         c->is_selected = is_authored(c->save) && st_take_back_selects(request, users, &v->origin);
     }
     skip_undone(u);
@@ -157,6 +159,12 @@ struct placing {
     struct st_save_set set;
     struct st_file_state state;
 };
+
+/* A long save has several records. */
+static size_t first_age(struct st_saves *h, const struct change *c)
+{
+    return st_saves_age_of_edit(h, MIN(c->version->edits_before + 1, c->version->edits_after));
+}
 
 static void add_state(struct placing *p)
 {
@@ -197,8 +205,7 @@ static void place_concurrent(struct placing *p, const struct change *selected)
             st_set_has(st_saves_ancestry(h, c->save->age), selected->save->age))
             continue;
 
-        size_t first_part = st_saves_age_of_edit(h, c->version->edits_before + 1);
-        if (st_sets_equal(st_saves_union(h, p->set, st_saves_ancestors(h, first_part)), p->set))
+        if (st_sets_equal(st_saves_union(h, p->set, st_saves_ancestors(h, first_age(h, c))), p->set))
             place(p, c);
     }
 }
@@ -210,8 +217,9 @@ static void find_states(struct file_undo *u)
     bool is_anew = first->save != NULL && (first->save->header.flags & ST_SAVE_ANEW) != 0;
     struct placing p = {u, .set = ST_NO_SAVES};
     p.state.exists = v->change != ST_FILE_ADDED && v->change != ST_FILE_RESTORED && !is_anew;
-    if (v->edits_before > 0)
-        p.set.first = p.set.end = st_saves_age_of_edit(&u->saves, v->edits_before);
+    size_t older = v->edits_after > 0 ? first_age(&u->saves, first) + (first->save != NULL) : SIZE_MAX;
+    if (v->edits_after > 0 && st_saves_reach(&u->saves, older))
+        p.set.first = p.set.end = older;
 
     for (size_t i = u->count; i-- > 0;) {
         struct change *c = &u->changes[i];
