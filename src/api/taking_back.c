@@ -16,14 +16,14 @@
 #include "engine/eventual/tracked_text_presence.h"
 #include "engine/markdown/queue_layout.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
-/* The scopes of the map. The first three have the index of a target, plus one. */
-enum { OF_FILE, OF_TASK, OF_ATTRIBUTE, OF_PLACE, OF_CHANNEL, OF_LAYOUT };
+/* The scopes of the map. A target has its index there, plus one. */
+enum { OF_TARGET, OF_PLACE, OF_CHANNEL, OF_LAYOUT };
 
 struct target {
-    size_t scope;
     const char *entity, *attribute, *member; /* "": the whole entity, or the whole attribute */
     uint64_t first_ms, last_ms;              /* of the selected writes; 0: there are none */
     uint64_t other_ms;                       /* the latest write of anybody else */
@@ -43,9 +43,8 @@ struct undo {
     size_t count, cap;
     struct st_file_ops ops;
     struct st_arena arena;
-    bool covers_all;     /* tasks and facts, and not only the tasks of the queues */
-    uint64_t adopted_ms; /* of a queue. Until then, its tasks were only imported. */
-    bool failed;         /* out of memory */
+    bool covers_all; /* tasks and facts, and not only the tasks of the queues */
+    bool failed;     /* out of memory */
 };
 
 static void undo_release(struct undo *u)
@@ -69,12 +68,25 @@ static bool has(const struct undo *u, size_t scope, const char *name)
     return st_map_get(&u->map, scope, st_str_of(name)) != 0;
 }
 
-/* NULL: no selected change has written the task. */
-static struct target *task_target(const struct undo *u, struct st_str entity)
+/* Lent by the arena. */
+static struct st_str key_of(struct undo *u, const char *entity, const char *attribute, const char *member)
 {
-    size_t number = st_map_get(&u->map, OF_TASK, entity);
-    return number != 0 && u->targets[number - 1].last_ms > u->adopted_ms ? &u->targets[number - 1]
-                                                                         : NULL;
+    ST_AUTO(st_buf_release) struct st_buf key = st_buf_new();
+    st_buf_printf(&key, "%s\n%s\n%s", entity, attribute, member);
+    u->failed |= key.failed;
+    return st_str_of(keep(u, st_buf_text(&key)));
+}
+
+/* NULL: no selected change has written it. */
+static struct target *find_target(struct undo *u, const char *entity, const char *attribute, const char *member)
+{
+    size_t number = st_map_get(&u->map, OF_TARGET, key_of(u, entity, attribute, member));
+    return number != 0 && u->targets[number - 1].first_ms != 0 ? &u->targets[number - 1] : NULL;
+}
+
+static bool is_whole(const struct target *t, enum st_entity_kind kind)
+{
+    return t->first_ms != 0 && t->attribute[0] == '\0' && st_entity_kind(st_str_of(t->entity)) == kind;
 }
 
 /* --- the places ------------------------------------------------------------------------------- */
@@ -95,6 +107,10 @@ static int find_places(struct undo *u)
         int code = paths[i] != NULL ? st_files_find_place(u->s, paths[i], where) : STRATA_OK;
         if (code != STRATA_OK)
             return code;
+
+        bool is_missing = paths[i] != NULL && st_path_on_disk(u->s->dir, paths[i]) == ST_DISK_NOTHING;
+        if (is_missing && !u->request->only_queues && !st_path_has_history(u->s, paths[i]))
+            return st_lib_fail(u->s, ST_NOT_FOUND, "no shared file is or was at %s", where);
         *st_map_at(&u->map, OF_PLACE, st_str_of(keep(u, where))) = true;
     }
     u->covers_all = has(u, OF_PLACE, "./") && !u->request->only_queues;
@@ -116,36 +132,52 @@ static int find_places(struct undo *u)
 
 /* --- the targets ------------------------------------------------------------------------------ */
 
-/* NULL: out of memory. */
-static struct target *note_write(struct undo *u, struct target wanted, uint64_t time_ms,
-                                 bool is_selected)
+static void note_write(struct undo *u, struct target wanted, const strata_event *e, bool is_selected)
 {
-    ST_AUTO(st_buf_release) struct st_buf key = st_buf_new();
-    st_buf_add_text(&key, wanted.entity);
-    if (wanted.scope == OF_ATTRIBUTE)
-        st_buf_printf(&key, "\n%s\n%s", wanted.attribute, wanted.member);
-
-    size_t *number = st_map_at(&u->map, wanted.scope, st_str_of(keep(u, st_buf_text(&key))));
-    u->failed |= key.failed || !st_grow(&u->targets, &u->cap, u->count + 1, sizeof wanted);
+    size_t *number = st_map_at(&u->map, OF_TARGET, key_of(u, wanted.entity, wanted.attribute, wanted.member));
+    u->failed |= !st_grow(&u->targets, &u->cap, u->count + 1, sizeof wanted);
     if (u->failed)
-        return NULL;
+        return;
     if (*number == 0) {
-        u->targets[u->count] = (struct target){wanted.scope, keep(u, wanted.entity),
-                                               keep(u, wanted.attribute), .member = keep(u, wanted.member)};
+        u->targets[u->count] = (struct target){keep(u, wanted.entity), keep(u, wanted.attribute), .member = keep(u, wanted.member)};
         *number = ++u->count;
     }
 
     struct target *t = &u->targets[*number - 1];
     uint64_t *latest_ms = is_selected ? &t->last_ms : &t->other_ms;
-    *latest_ms = MAX(*latest_ms, time_ms);
-    if (is_selected && (t->first_ms == 0 || time_ms < t->first_ms))
-        t->first_ms = time_ms;
-    return t;
+    *latest_ms = MAX(*latest_ms, e->time_ms);
+    if (is_selected && (t->first_ms == 0 || e->time_ms < t->first_ms))
+        t->first_ms = e->time_ms;
+    t->is_added |= is_selected && e->first && strcmp(e->attribute, "title") == 0;
 }
 
 static bool belongs_to_state(const char *attribute)
 {
     return st_text_lists(ST_STR("state result reason"), ' ', st_str_of(attribute));
+}
+
+/* The file had those tasks and lines before Strata adopted it as a queue, so they are no changes. */
+static void forget_adoption(struct undo *u)
+{
+    for (struct target *t = u->targets; t < u->targets + u->count; t++)
+        if (t->entity[0] == '#' || strcmp(t->entity, ST_LAYOUT_ENTITY) == 0)
+            *t = (struct target){t->entity, t->attribute, .member = t->member};
+}
+
+static void note_layout(struct undo *u, const strata_event *e, bool is_selected)
+{
+    struct st_str name = st_str_of(e->attribute), member = st_str_of(e->value);
+    if (st_map_get(&u->map, OF_LAYOUT, st_take_until(&name, ' ')) == 0)
+        return;
+    note_write(u, (struct target){e->entity, e->attribute, .member = ""}, e, is_selected);
+
+    /* A note would go with its task. So whoever writes one has changed that task. */
+    char task[ST_NUMBERED_SIZE + 2];
+    (void)st_take_until(&member, ' ');
+    struct st_str owner = st_take_until(&member, ' ');
+    snprintf(task, sizeof task, "#%.*s", (int)owner.n - 1, owner.p + 1);
+    if (!is_selected && owner.n > 1 && tolower((unsigned char)owner.p[0]) == ST_LAYOUT_NOTE)
+        note_write(u, (struct target){task, "", .member = ""}, e, false);
 }
 
 static int note_event(void *arg, const strata_event *e)
@@ -155,37 +187,23 @@ static int note_event(void *arg, const strata_event *e)
     strcpy(origin.writer, st_event_presumed_writer(e));
     bool is_selected = st_take_back_selects(u->request, &u->users, &origin);
 
-    enum st_entity_kind kind = st_entity_kind(st_str_of(e->entity));
-    struct st_str name = st_str_of(e->attribute);
-    if (kind == ST_ENTITY_DOCUMENT && is_selected && !st_entity_is_file_data(e->entity)) {
-        if (e->kind == STRATA_ADD && strcmp(e->value, ST_PRESENCE_VIEW) == 0)
-            u->adopted_ms = e->time_ms;
-        note_write(u, (struct target){OF_FILE, .entity = e->entity + strlen(ST_DOCUMENT_PREFIX)}, e->time_ms,
-                   true);
-    }
-    if (kind == ST_ENTITY_DOCUMENT || e->kind < STRATA_SET || e->kind > STRATA_REMOVE || e->repeats)
-        return STRATA_OK;
+    struct st_str entity = st_str_of(e->entity);
+    enum st_entity_kind kind = st_entity_kind(entity);
+    bool is_file = kind == ST_ENTITY_DOCUMENT && !st_entity_is_file_data(e->entity);
+    bool is_write = e->kind >= STRATA_SET && e->kind <= STRATA_REMOVE && !e->repeats;
+    bool is_of_task = is_write && kind == ST_ENTITY_NUMBERED;
+    bool is_field = is_of_task && (belongs_to_state(e->attribute) ||
+                    st_task_field_has(st_str_of(e->attribute), STRATA_FIELD_ON_UPDATE | STRATA_FIELD_LIST));
+    bool is_fact = is_write && kind == ST_ENTITY_FACT && st_own_entity(entity) == NULL;
 
-    bool is_field = kind == ST_ENTITY_NUMBERED &&
-                    (st_task_field_has(name, STRATA_FIELD_ON_UPDATE | STRATA_FIELD_LIST) ||
-                     belongs_to_state(name.p));
-    bool is_fact =
-        kind == ST_ENTITY_FACT && u->covers_all && st_own_entity(st_str_of(e->entity)) == NULL;
-    bool is_layout = strcmp(e->entity, ST_LAYOUT_ENTITY) == 0 &&
-                     st_map_get(&u->map, OF_LAYOUT, st_take_until(&name, ' ')) != 0;
-
-    /* A member of the layout is the one position of its line. */
-    bool is_of_member = e->kind >= STRATA_ADD && !is_layout;
-    if (is_field || is_fact || is_layout)
-        note_write(
-            u, (struct target){OF_ATTRIBUTE, e->entity, e->attribute, .member = is_of_member ? e->value : ""},
-            e->time_ms, is_selected);
-
-    struct target *task =
-        is_field ? note_write(u, (struct target){OF_TASK, .entity = e->entity}, e->time_ms, is_selected)
-                 : NULL;
-    if (task != NULL && is_selected && e->first && strcmp(e->attribute, "title") == 0)
-        task->is_added = true;
+    if (is_file || is_field || (is_of_task && strcmp(e->attribute, "comment") == 0))
+        note_write(u, (struct target){e->entity, "", .member = ""}, e, is_selected);
+    if (is_field || (is_fact && u->covers_all))
+        note_write(u, (struct target){e->entity, e->attribute, .member = e->kind >= STRATA_ADD ? e->value : ""}, e, is_selected);
+    if (is_write && strcmp(e->entity, ST_LAYOUT_ENTITY) == 0)
+        note_layout(u, e, is_selected);
+    if (is_file && is_selected && e->kind == STRATA_ADD && strcmp(e->value, ST_PRESENCE_VIEW) == 0)
+        forget_adoption(u);
     return u->failed ? STRATA_NO_MEMORY : STRATA_OK;
 }
 
@@ -232,9 +250,6 @@ static int read_values(struct undo *u, const struct target *t, strata_attribute 
                        strata_attribute *now)
 {
     uint64_t before_ms = MAX(t->first_ms - 1, is_overwritten(t) ? 0 : t->other_ms);
-    if (t->first_ms <= u->adopted_ms && t->entity[0] == '#')
-        before_ms = MAX(before_ms, u->adopted_ms);
-
     int code = st_lib_begin(u->s);
     if (code != STRATA_OK)
         return code;
@@ -313,22 +328,16 @@ static const char *why_state_stays(struct undo *u, const struct target *task, co
 /* Decides which state the task gets, or why it keeps its own. */
 static int plan_task(struct undo *u, struct target *task)
 {
-    ST_AUTO(st_buf_release) struct st_buf key = st_buf_new();
-    st_buf_printf(&key, "%s\nstate\n", task->entity);
-    size_t number = st_map_get(&u->map, OF_ATTRIBUTE, st_buf_str(&key));
-    struct target written = number != 0 ? u->targets[number - 1] : (struct target){0};
-    task->is_added &= task->first_ms > u->adopted_ms;
-
+    const struct target *written = find_target(u, task->entity, "state", "");
     strata_attribute then = {0}, now;
-    int code = written.first_ms != 0 ? read_values(u, &written, &then, &now) : STRATA_OK;
-    const char *state = task->is_added       ? "cancelled"
-                        : then.shown != NULL ? keep(u, then.shown->value)
-                                             : "open";
+    int code = written != NULL ? read_values(u, written, &then, &now) : STRATA_OK;
+    const char *earlier = then.shown != NULL ? keep(u, then.shown->value) : "open";
+    const char *state = task->is_added ? "cancelled" : earlier;
     strata_task t;
     if (code == STRATA_OK)
         code = strata_task_get(u->s, task->entity + 1, &t);
     if (code != STRATA_OK)
-        return code;
+        return code == STRATA_NOT_FOUND ? STRATA_OK : code; /* it is a message */
 
     /* Strata itself makes the occurrences of a recurring task, and finishes a group. */
     bool is_covered = u->covers_all || has(u, OF_CHANNEL, "") || has(u, OF_CHANNEL, t.channel);
@@ -336,12 +345,12 @@ static int plan_task(struct undo *u, struct target *task)
                                        : t.group && st_task_is(&t, ST_TASK_DONE);
     const char *present = strata_task_value(&t, "state");
     bool differs = strcmp(present[0] != '\0' ? present : "open", state) != 0;
-    task->last_ms = is_covered ? task->last_ms : 0;
-    if (!is_covered || is_automatic || !differs || (!task->is_added && written.first_ms == 0))
+    task->first_ms = is_covered ? task->first_ms : 0;
+    if (!is_covered || is_automatic || !differs || (!task->is_added && written == NULL))
         return STRATA_OK;
 
     task->why = why_state_stays(u, task, &t);
-    if (task->why == NULL && (task->is_added ? task->other_ms != 0 : is_overwritten(&written)))
+    if (task->why == NULL && (task->is_added ? task->other_ms != 0 : is_overwritten(written)))
         task->why = "changed";
     task->state = task->why == NULL ? state : NULL;
     return STRATA_OK;
@@ -360,7 +369,11 @@ static bool is_needed(struct undo *u, const struct target *task,
     struct st_task other;
     for (char entity[ST_NUMBERED_SIZE + 1] = "";
          st_task_list_next(u->s, list, task->entity, entity) == ST_OK;) {
-        const struct target *changed = task_target(u, st_str_of(entity));
+        const struct target *changed = find_target(u, entity, "", "");
+        const struct target *link = find_target(u, entity, "depends", task->entity);
+        if (link != NULL && !is_overwritten(link) && changed != NULL && !changed->is_added)
+            continue; /* that dependency goes too */
+
         bool is_open =
             st_task_summary(u->s, entity, &other) != ST_OK || !st_task_finished(other.state);
         if (changed != NULL && changed->state != NULL ? !will_end(changed) : is_open)
@@ -414,7 +427,7 @@ static int report_task(struct undo *u, struct target *task)
 
 static int take_back_field(struct undo *u, const struct target *t)
 {
-    struct target *task = task_target(u, st_str_of(t->entity));
+    struct target *task = find_target(u, t->entity, "", "");
     if (task == NULL || task->is_added || strcmp(t->attribute, "state") == 0 ||
         (belongs_to_state(t->attribute) && task->state == NULL))
         return STRATA_OK;
@@ -427,12 +440,12 @@ static int take_back_field(struct undo *u, const struct target *t)
 }
 
 /* The line of a task is named "QUEUE task ID". If the task stays as it is, so does its place. */
-static bool is_place_of_kept_task(const struct undo *u, const char *attribute)
+static bool is_place_of_kept_task(struct undo *u, const char *attribute)
 {
     char entity[ST_NUMBERED_SIZE + 2];
-    snprintf(entity, sizeof entity, "#%s", strrchr(attribute, ' ') + 1);
-    const struct target *task =
-        strstr(attribute, " task ") != NULL ? task_target(u, st_str_of(entity)) : NULL;
+    const char *id = strstr(attribute, " task ");
+    snprintf(entity, sizeof entity, "#%s", id != NULL ? id + strlen(" task ") : "");
+    const struct target *task = find_target(u, entity, "", "");
     return task != NULL && task->state == NULL && task->why != NULL;
 }
 
@@ -442,7 +455,7 @@ static int take_back_value(struct undo *u, const struct target *t)
         return take_back_field(u, t);
 
     bool is_layout = strcmp(t->entity, ST_LAYOUT_ENTITY) == 0;
-    if (is_layout && (t->first_ms <= u->adopted_ms || is_place_of_kept_task(u, t->attribute)))
+    if (is_layout && is_place_of_kept_task(u, t->attribute))
         return STRATA_OK;
 
     struct st_taken_item item = {is_layout ? ST_TAKEN_QUEUE_LINE : ST_TAKEN_FACT, t->entity,
@@ -457,15 +470,15 @@ static int take_back_values(struct undo *u)
     int code = STRATA_OK;
     struct target *end = u->targets + u->count;
     for (struct target *t = u->targets; code == STRATA_OK && t < end; t++)
-        if (t->scope == OF_TASK && t->last_ms > u->adopted_ms)
+        if (is_whole(t, ST_ENTITY_NUMBERED))
             code = plan_task(u, t);
     if (code == STRATA_OK)
         code = keep_needed_tasks(u);
     for (struct target *t = u->targets; code == STRATA_OK && t < end; t++)
-        if (t->scope == OF_ATTRIBUTE && t->first_ms != 0)
+        if (t->attribute[0] != '\0' && t->first_ms != 0)
             code = take_back_value(u, t);
     for (struct target *t = u->targets; code == STRATA_OK && t < end; t++)
-        if (t->scope == OF_TASK)
+        if (is_whole(t, ST_ENTITY_NUMBERED))
             code = report_task(u, t);
 
     if (code == STRATA_OK && (u->failed || u->map.failed))
@@ -478,19 +491,18 @@ static int take_back_files(struct undo *u)
 {
     ST_AUTO(st_path_candidates_release) struct st_path_candidates files = {0};
     for (const struct target *t = u->targets; t < u->targets + u->count; t++)
-        if (t->scope == OF_FILE && is_in_places(u, t->entity))
+        if (is_whole(t, ST_ENTITY_DOCUMENT) && is_in_places(u, strchr(t->entity, ':') + 1))
             st_path_candidates_add(&files,
-                                   (struct st_path_candidate){t->entity, .is_received = true});
+                                   (struct st_path_candidate){strchr(t->entity, ':') + 1, .is_received = true});
 
     int code = st_path_candidates_judge(u->s, &files);
     for (size_t i = 0; code == STRATA_OK && i < files.count; i++) {
         const struct st_path_candidate *file = &files.list[i];
         struct st_taken_item untracked = {.name = file->path, .why = "untracked"};
-        code = st_path_candidate_is_tracked(u->s, file)
-                   ? st_file_take_back(u->s, u->request, &u->users, file->path)
-               : st_files_entry(u->s, file->path) == NULL
-                   ? u->request->visit(u->request->arg, &untracked)
-                   : STRATA_OK;
+        if (st_path_candidate_is_tracked(u->s, file))
+            code = st_file_take_back(u->s, u->request, &u->users, file->path);
+        else if (st_files_entry(u->s, file->path) == NULL)
+            code = u->request->visit(u->request->arg, &untracked);
     }
     return code;
 }

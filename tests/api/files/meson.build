@@ -11,6 +11,7 @@ library_tests += {'lib-stories': files('test_lib_stories.c', 'story.c')}
 library_tests += {'lib-kept_entries': files('test_lib_kept_entries.c', 'story.c')}
 library_tests += {'lib-folders': files('test_lib_folders.c', 'story.c')}
 library_tests += {'lib-removals': files('test_lib_removals.c', 'story.c')}
+library_tests += {'lib-taking_back': files('test_lib_taking_back.c', 'story.c')}
 library_tests += {'lib-view_merge': files('test_lib_view_merge.c')}
 library_tests += {'lib-views': files('test_lib_views.c')}
 library_tests += {'lib-holds': files('test_lib_holds.c')}

@@ -297,7 +297,8 @@ int st_file_take_back(strata *s, const struct st_take_back *request,
     struct file_undo u = {st_tracked_begin_unlisted(s, path), .states = st_buf_new(),
                           .reverted = st_buf_new(),
                           .remaining = {.text = st_buf_new(), .overlaps = st_buf_new()}};
-    int code = st_tracked_read(&u.t);
+    u.t.reads_recent = true;
+ int code = st_tracked_read(&u.t);
     if (code == STRATA_OK)
         code = st_file_versions_read(s, path, request->since_ms - 1, 0, &u.versions);
     if (code != STRATA_OK || u.t.presence.is_view)

@@ -558,7 +558,8 @@ static int diff_selected(struct cli *c, struct st_take_back *request)
     if (c->json)
         return cli_json(c, json_incref(call.result));
 
-    take_back_put(c->s, stdout, call.result, !cli_given(c, &opt_stat));
+    cli_note(c, "`strata revert` with these options would take back this:");
+ take_back_put(c->s, stdout, call.result, !cli_given(c, &opt_stat));
     return 0;
 }
 
