@@ -12,7 +12,8 @@
 #include "api/files/removals/removal_review.h"
 #include "api/files/rules/candidates.h"
 #include "api/files/update/locking.h"
-#include "api/tasks/task_deleted_lines.h"
+#include "api/internal/saved_outcomes.h"
+#include "api/tasks/tasks.h"
 #include "engine/eventual/tracked_text_presence.h"
 #include "engine/markdown/queue_layout.h"
 
@@ -69,7 +70,8 @@ static bool has(const struct undo *u, size_t scope, const char *name)
 }
 
 /* Lent by the arena. */
-static struct st_str key_of(struct undo *u, const char *entity, const char *attribute, const char *member)
+static struct st_str key_of(struct undo *u, const char *entity, const char *attribute,
+                            const char *member)
 {
     ST_AUTO(st_buf_release) struct st_buf key = st_buf_new();
     st_buf_printf(&key, "%s\n%s\n%s", entity, attribute, member);
@@ -78,7 +80,8 @@ static struct st_str key_of(struct undo *u, const char *entity, const char *attr
 }
 
 /* NULL: no selected change has written it. */
-static struct target *find_target(struct undo *u, const char *entity, const char *attribute, const char *member)
+static struct target *find_target(struct undo *u, const char *entity, const char *attribute,
+                                  const char *member)
 {
     size_t number = st_map_get(&u->map, OF_TARGET, key_of(u, entity, attribute, member));
     return number != 0 && u->targets[number - 1].first_ms != 0 ? &u->targets[number - 1] : NULL;
@@ -86,7 +89,8 @@ static struct target *find_target(struct undo *u, const char *entity, const char
 
 static bool is_whole(const struct target *t, enum st_entity_kind kind)
 {
-    return t->first_ms != 0 && t->attribute[0] == '\0' && st_entity_kind(st_str_of(t->entity)) == kind;
+    return t->first_ms != 0 && t->attribute[0] == '\0' &&
+           st_entity_kind(st_str_of(t->entity)) == kind;
 }
 
 /* --- the places ------------------------------------------------------------------------------- */
@@ -108,7 +112,8 @@ static int find_places(struct undo *u)
         if (code != STRATA_OK)
             return code;
 
-        bool is_missing = paths[i] != NULL && st_path_on_disk(u->s->dir, paths[i]) == ST_DISK_NOTHING;
+        bool is_missing =
+            paths[i] != NULL && st_path_on_disk(u->s->dir, paths[i]) == ST_DISK_NOTHING;
         if (is_missing && !u->request->only_queues && !st_path_has_history(u->s, paths[i]))
             return st_lib_fail(u->s, ST_NOT_FOUND, "no shared file is or was at %s", where);
         *st_map_at(&u->map, OF_PLACE, st_str_of(keep(u, where))) = true;
@@ -132,14 +137,17 @@ static int find_places(struct undo *u)
 
 /* --- the targets ------------------------------------------------------------------------------ */
 
-static void note_write(struct undo *u, struct target wanted, const strata_event *e, bool is_selected)
+static void note_write(struct undo *u, struct target wanted, const strata_event *e,
+                       bool is_selected)
 {
-    size_t *number = st_map_at(&u->map, OF_TARGET, key_of(u, wanted.entity, wanted.attribute, wanted.member));
+    size_t *number =
+        st_map_at(&u->map, OF_TARGET, key_of(u, wanted.entity, wanted.attribute, wanted.member));
     u->failed |= !st_grow(&u->targets, &u->cap, u->count + 1, sizeof wanted);
     if (u->failed)
         return;
     if (*number == 0) {
-        u->targets[u->count] = (struct target){keep(u, wanted.entity), keep(u, wanted.attribute), .member = keep(u, wanted.member)};
+        u->targets[u->count] = (struct target){keep(u, wanted.entity), keep(u, wanted.attribute),
+                                               .member = keep(u, wanted.member)};
         *number = ++u->count;
     }
 
@@ -193,13 +201,18 @@ static int note_event(void *arg, const strata_event *e)
     bool is_write = e->kind >= STRATA_SET && e->kind <= STRATA_REMOVE && !e->repeats;
     bool is_of_task = is_write && kind == ST_ENTITY_NUMBERED;
     bool is_field = is_of_task && (belongs_to_state(e->attribute) ||
-                    st_task_field_has(st_str_of(e->attribute), STRATA_FIELD_ON_UPDATE | STRATA_FIELD_LIST));
+                                   st_task_field_has(st_str_of(e->attribute),
+                                                     STRATA_FIELD_ON_UPDATE | STRATA_FIELD_LIST));
+    bool is_report = is_of_task && e->kind == STRATA_SET && strcmp(e->attribute, "reported") == 0;
     bool is_fact = is_write && kind == ST_ENTITY_FACT && st_own_entity(entity) == NULL;
 
-    if (is_file || is_field || (is_of_task && strcmp(e->attribute, "comment") == 0))
+    if (is_file || is_field || is_report || (is_of_task && strcmp(e->attribute, "comment") == 0))
         note_write(u, (struct target){e->entity, "", .member = ""}, e, is_selected);
-    if (is_field || (is_fact && u->covers_all))
-        note_write(u, (struct target){e->entity, e->attribute, .member = e->kind >= STRATA_ADD ? e->value : ""}, e, is_selected);
+    if (is_field || is_report || (is_fact && u->covers_all))
+        note_write(u,
+                   (struct target){e->entity, e->attribute,
+                                   .member = e->kind >= STRATA_ADD ? e->value : ""},
+                   e, is_selected);
     if (is_write && strcmp(e->entity, ST_LAYOUT_ENTITY) == 0)
         note_layout(u, e, is_selected);
     if (is_file && is_selected && e->kind == STRATA_ADD && strcmp(e->value, ST_PRESENCE_VIEW) == 0)
@@ -346,6 +359,13 @@ static int plan_task(struct undo *u, struct target *task)
     const char *present = strata_task_value(&t, "state");
     bool differs = strcmp(present[0] != '\0' ? present : "open", state) != 0;
     task->first_ms = is_covered ? task->first_ms : 0;
+
+    /* An end that has not reached the ledger yet is only a report. */
+    const struct target *report = find_target(u, task->entity, "reported", "");
+    if (is_covered && report != NULL && !is_overwritten(report) && st_task_is_reported(&t)) {
+        collect(u, report, ST_OP_UNSET, NULL);
+        task->change = "reopened";
+    }
     if (!is_covered || is_automatic || !differs || (!task->is_added && written == NULL))
         return STRATA_OK;
 
@@ -428,7 +448,8 @@ static int report_task(struct undo *u, struct target *task)
 static int take_back_field(struct undo *u, const struct target *t)
 {
     struct target *task = find_target(u, t->entity, "", "");
-    if (task == NULL || task->is_added || strcmp(t->attribute, "state") == 0 ||
+    bool is_planned = st_text_lists(ST_STR("state reported"), ' ', st_str_of(t->attribute));
+    if (task == NULL || task->is_added || is_planned ||
         (belongs_to_state(t->attribute) && task->state == NULL))
         return STRATA_OK;
 
@@ -492,8 +513,8 @@ static int take_back_files(struct undo *u)
     ST_AUTO(st_path_candidates_release) struct st_path_candidates files = {0};
     for (const struct target *t = u->targets; t < u->targets + u->count; t++)
         if (is_whole(t, ST_ENTITY_DOCUMENT) && is_in_places(u, strchr(t->entity, ':') + 1))
-            st_path_candidates_add(&files,
-                                   (struct st_path_candidate){strchr(t->entity, ':') + 1, .is_received = true});
+            st_path_candidates_add(&files, (struct st_path_candidate){strchr(t->entity, ':') + 1,
+                                                                      .is_received = true});
 
     int code = st_path_candidates_judge(u->s, &files);
     for (size_t i = 0; code == STRATA_OK && i < files.count; i++) {

@@ -103,6 +103,24 @@ cross_saves() { # cross_saves ROUNDS
     done >/dev/null
 }
 
+@test "taking back a change costs the same, however old its file is" {
+    local age steps counts=() since
+    since=$(date -u +%FT%T.%3NZ)
+    for age in young old; do
+        sed -i 's/"right": .*/"right": -1/' "$age/b/state.json"
+        strata -C "$age/b" sync
+        strata -C "$age/a" sync
+        try 0 -C "$age/a" revert --by @b --since "$since"
+        read -r steps _ <"$STRATA_COUNTS"
+        counts+=("$steps")
+        hasnt "$(cat "$age/a/state.json")" -1
+        strata -C "$age/a" sync
+        strata -C "$age/b" sync
+    done
+    echo "${counts[*]} steps"
+    ((counts[1] <= counts[0] * 3 / 2))
+}
+
 @test "saves that always cross keep the cost of a merge" {
     pair crossing 300
     number=0 total=0

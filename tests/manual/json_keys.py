@@ -266,6 +266,7 @@ def files(story):
 
     story.shell("mkdir notes; seq 30 >notes/long.md; strata track notes/; : >notes/long.md")
     story.row("revert DIR/", "notes/ --to 2100-01-01")
+    story.row("revert --since", "1h --dry-run")
     deletion = next(case for case in story.ask("pending")["cases"] if case["kind"] == "deletion")
     story.row("resolve --restore", deletion["id"])
     story.shell("strata untrack notes/")

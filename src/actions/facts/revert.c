@@ -1,6 +1,6 @@
 /* revert.c - the action `revert`. */
 #include "actions/facts/take_back.h"
-#include "actions/output/authors.h"
+#include "actions/output/author_filter.h"
 #include "api/internal/front_files.h"
 #include "api/internal/front_links.h"
 

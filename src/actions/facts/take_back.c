@@ -1,7 +1,7 @@
 /* take_back.c - see take_back.h. docs/reference/json.md describes the result. */
 #include "actions/facts/take_back.h"
 
-#include "actions/output/authors.h"
+#include "actions/output/author_filter.h"
 #include "actions/output/file_changes.h"
 #include "actions/output/line_diff.h"
 #include "actions/output/timeline_bookkeeping.h"

@@ -6,7 +6,7 @@ program_sources += files(
   'attempt_pruning.c',
   'attempt_reading.c',
   'attempt_text.c',
-  'authors.c',
+  'author_filter.c',
   'budget_output.c',
   'commit_message.c',
   'event_text.c',

@@ -12,7 +12,7 @@
  */
 #include "actions/output/timeline.h"
 
-#include "actions/output/authors.h"
+#include "actions/output/author_filter.h"
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/timeline_bookkeeping.h"
 #include "actions/output/timeline_entry.h"

@@ -23,7 +23,7 @@ enum origin { FROM_START, FROM_SELECTED, FROM_OTHER };
 enum fate { SHOWN, CUT_BY_SELECTED, GONE };
 
 /* Lines refer to each other by their index. Line 0 only begins the weave, so 0 also means "none". */
-struct line {
+struct woven_line {
     struct st_str text;
     enum origin origin;
     enum fate fate;
@@ -35,7 +35,7 @@ struct line {
 };
 
 struct weave {
-    struct line *lines;
+    struct woven_line *lines;
     size_t count, cap;
     struct st_map last_cut; /* by text */
     size_t step;            /* the number of the state that is being added */
@@ -59,7 +59,7 @@ static bool has_words(struct st_str text)
     return !st_is_separator(text) && st_take_prose_word(&text).n > 0;
 }
 
-static bool returns(const struct line *line)
+static bool returns(const struct woven_line *line)
 {
     return line->fate == CUT_BY_SELECTED && line->origin != FROM_SELECTED;
 }
@@ -81,7 +81,7 @@ static void add_overlap(struct st_buf *overlaps, struct st_str text)
 
 static void cut_line(struct weave *w, size_t index)
 {
-    struct line *line = &w->lines[index];
+    struct woven_line *line = &w->lines[index];
     size_t *last = st_map_at(&w->last_cut, 0, line->text);
     line->fate = w->is_selected ? CUT_BY_SELECTED : GONE;
     line->cut_in = w->step;
@@ -96,7 +96,8 @@ static bool brings_lines_back(const struct weave *w, struct st_str added)
     while (added.n > 0) {
         struct st_str text = take_line(&added);
         count += has_words(text);
-        back_count += has_words(text) && w->lines[st_map_get(&w->last_cut, 0, text)].fate == CUT_BY_SELECTED;
+        back_count +=
+            has_words(text) && w->lines[st_map_get(&w->last_cut, 0, text)].fate == CUT_BY_SELECTED;
     }
     return back_count > count / 2;
 }
@@ -104,9 +105,9 @@ static bool brings_lines_back(const struct weave *w, struct st_str added)
 /* A line that somebody has moved is still the same one. And one that is back already must not return again. */
 static void find_equal_line(struct weave *w, size_t index, bool may_be_back)
 {
-    struct line *line = &w->lines[index];
+    struct woven_line *line = &w->lines[index];
     size_t *last = st_map_at(&w->last_cut, 0, line->text);
-    struct line *cut = &w->lines[*last];
+    struct woven_line *cut = &w->lines[*last];
     bool is_moved = cut->cut_in == w->step && !is_blank(line->text);
     if (!is_moved && !(may_be_back && cut->fate == CUT_BY_SELECTED))
         return;
@@ -129,7 +130,7 @@ static void find_rewordings(struct weave *w, size_t start, size_t end, size_t fi
 {
     size_t cut[COMPARED_LINES_MAX], cut_count = 0, new[COMPARED_LINES_MAX], new_count = 0;
     for (size_t at = w->lines[start].next; at != end; at = w->lines[at].next) {
-        const struct line *line = &w->lines[at];
+        const struct woven_line *line = &w->lines[at];
         if (!has_words(line->text) || line->successor != 0)
             continue;
         if (line->cut_in == w->step && cut_count < COMPARED_LINES_MAX)
@@ -163,7 +164,7 @@ static size_t find_place(const struct weave *w, size_t start, size_t end, struct
     bool stays_in_section = !w->is_selected && st_heading_level(st_text_trim(added, "\n")) == 0;
     size_t place = start, last_with_text = start;
     for (size_t at = w->lines[start].next; at != end; at = w->lines[at].next) {
-        const struct line *line = &w->lines[at];
+        const struct woven_line *line = &w->lines[at];
         if (stays_in_section && returns(line) && st_heading_level(line->text) > 0)
             return last_with_text;
         place = at;
@@ -178,9 +179,10 @@ static void add_lines(struct weave *w, size_t start, size_t end, struct st_str a
     size_t first_new = w->count;
     bool may_be_back = brings_lines_back(w, added);
     for (size_t place = find_place(w, start, end, added); added.n > 0; place = w->count++) {
-        w->lines[w->count] = (struct line){.text = take_line(&added),
-                                           .origin = w->is_selected ? FROM_SELECTED : FROM_OTHER,
-                                           .next = w->lines[place].next};
+        w->lines[w->count] =
+            (struct woven_line){.text = take_line(&added),
+                                .origin = w->is_selected ? FROM_SELECTED : FROM_OTHER,
+                                .next = w->lines[place].next};
         w->lines[place].next = w->count;
         find_equal_line(w, w->count, may_be_back);
     }
@@ -190,14 +192,14 @@ static void add_lines(struct weave *w, size_t start, size_t end, struct st_str a
 
 /* Somebody else has cut this line of a selected change. If they have reworded it, theirs replaces all earlier
  * wordings. Otherwise only equal lines stay away. */
-static void follow_cut(struct weave *w, const struct line *cut)
+static void follow_cut(struct weave *w, const struct woven_line *cut)
 {
     bool is_reworded = cut->successor != 0;
     if (is_reworded)
         add_overlap(w->overlaps, w->lines[cut->successor].text);
 
     for (size_t at = cut->predecessor; at != 0; at = w->lines[at].predecessor) {
-        struct line *earlier = &w->lines[at];
+        struct woven_line *earlier = &w->lines[at];
         bool has_moved_away = w->lines[earlier->successor].fate != GONE;
         if (has_moved_away || (!is_reworded && !st_str_equal(earlier->text, cut->text)))
             return;
@@ -235,7 +237,8 @@ static bool add_state(struct weave *w, struct st_str before, struct st_file_stat
     add_lines(w, start, 0, rest);
     free(match);
 
-    for (struct line *line = w->lines; !state.is_selected && line < w->lines + old_count; line++) {
+    for (struct woven_line *line = w->lines; !state.is_selected && line < w->lines + old_count;
+         line++) {
         if (line->cut_in == w->step && line->origin == FROM_SELECTED)
             follow_cut(w, line);
         if (!state.exists)
@@ -262,9 +265,9 @@ static bool mark_frames(enum st_format format, struct st_str text, char *marks, 
     return !tree.failed;
 }
 
-static bool stands_in_for_returning_line(const struct weave *w, const struct line *line)
+static bool stands_in_for_returning_line(const struct weave *w, const struct woven_line *line)
 {
-    const struct line *first = line;
+    const struct woven_line *first = line;
     while (first->origin == FROM_SELECTED && first->predecessor != 0)
         first = &w->lines[first->predecessor];
     return returns(first) &&
@@ -285,7 +288,7 @@ static bool keep_frames(struct weave *w, enum st_format format, struct st_str no
     bool is_read = mark_frames(format, now, marks, frames);
 
     for (size_t above = 0, at = next_shown(w, 0); at != 0; above = at, at = next_shown(w, at)) {
-        struct line *line = &w->lines[at];
+        struct woven_line *line = &w->lines[at];
         bool is_frame = frames[line->text.p - now.p] && line->origin == FROM_SELECTED;
         if (!is_frame || stands_in_for_returning_line(w, line))
             continue;
@@ -308,7 +311,7 @@ static bool weave_lines(const struct st_file_course *course, struct st_remaining
     if (!st_grow(&w.lines, &w.cap, 1, sizeof *w.lines))
         return false;
 
-    w.lines[0] = (struct line){.text = ST_STR("")};
+    w.lines[0] = (struct woven_line){.text = ST_STR("")};
     bool is_good = add_state(&w, ST_STR(""), course->states[0]);
     for (size_t i = 1; i < w.count; i++)
         w.lines[i].origin = FROM_START;

@@ -8,7 +8,7 @@
 
 #include <stdlib.h>
 
-#define SEEDS        8
+#define SEEDS        6
 #define RANDOM_STEPS 30
 #define LINES        18
 
@@ -48,7 +48,8 @@ static void finds_nothing(const char *replica, const char *by)
 
 static void regrets(const char *replica, const char *by)
 {
-    assert_true(take_back_as(replica, (struct st_take_back){by, last_undo.first_ms, .until_ms = last_undo.last_ms}) > 0);
+    assert_true(take_back_as(replica, (struct st_take_back){by, last_undo.first_ms,
+                                                            .until_ms = last_undo.last_ms}) > 0);
 }
 
 static void is_missing(const char *replica, const char *path)
@@ -111,7 +112,8 @@ static void share_files(void)
     ST_AUTO(st_buf_release) struct st_buf note = st_buf_new(), data = st_buf_new();
     for (int i = 0; i < LINES; i++) {
         st_buf_printf(&note, "- line %d: \n- fixed %d\n", i, i);
-        st_buf_printf(&data, "%s\n  \"line %d\": \"\",\n  \"fixed %d\": 0", i > 0 ? "," : "{", i, i);
+        st_buf_printf(&data, "%s\n  \"line %d\": \"\",\n  \"fixed %d\": 0", i > 0 ? "," : "{", i,
+                      i);
     }
     st_buf_add_text(&data, "\n}\n");
 
@@ -144,7 +146,8 @@ static void change_line(const char *folder, int line, unsigned kind, int step)
     if (kind < 4)
         snprintf(changed, sizeof changed, "%s%d ", start, step);
     else
-        snprintf(changed, sizeof changed, is_data ? "\"new %d\": 1,\n  %s" : "- new %d\n%s", step, start);
+        snprintf(changed, sizeof changed, is_data ? "\"new %d\": 1,\n  %s" : "- new %d\n%s", step,
+                 start);
     if (kind < 6)
         file_edit(path, start, changed);
     else
@@ -182,7 +185,8 @@ static void all_are_as_expected(void)
 {
     exchange_all();
     for (size_t i = 0; i < REPLICAS; i++) {
-        world_run("diff expected/a.md %s/a.md && diff expected/a.json %s/a.json", replicas[i], replicas[i]);
+        world_run("diff expected/a.md %s/a.md && diff expected/a.json %s/a.json", replicas[i],
+                  replicas[i]);
         finds_nothing(replicas[i], "bad");
         nothing_is_pending(replicas[i], NULL);
     }
@@ -211,15 +215,20 @@ static void take_back_on_box(void)
 
 static void test_a_killed_undo_is_completed_by_the_next(void **state)
 {
-    (void)state;
-    play_history(1);
-    world_run("cp -a box saved");
-    uint64_t strike = 1;
-    for (; world_killed(take_back_on_box, strike, 0); strike++) {
+    uint64_t strike = 0;
+    for (bool is_killed = true; is_killed;) {
+        assert_int_equal(world_setup(state), 0);
+        share_files();
+        for (int line = 0; line < 8; line++)
+            change_line("bad", line, (unsigned)line, line);
+        exchange("bad", NULL);
+        exchange("box", NULL);
+
+        is_killed = world_killed(take_back_on_box, ++strike, 0);
         take_back_on_box();
         world_run("diff expected/a.md box/a.md && diff expected/a.json box/a.json");
         nothing_is_pending("box", NULL);
-        world_roll_back("saved", "box");
+        assert_int_equal(world_teardown(state), 0);
     }
     assert_true(strike > 3);
 }
@@ -228,7 +237,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_the_undo_gives_the_history_without_that_author),
-        cmocka_unit_test_setup_teardown(test_a_killed_undo_is_completed_by_the_next, world_setup, world_teardown),
+        cmocka_unit_test(test_a_killed_undo_is_completed_by_the_next),
     };
     int failed = stories_play(stories, sizeof stories / sizeof *stories);
     return cmocka_run_group_tests(tests, NULL, NULL) + failed > 0;

@@ -61,7 +61,8 @@ static const struct row {
 static struct st_file_state state_of(struct st_arena *arena, const char *row)
 {
     bool is_selected = row[0] == '*', exists = strcmp(row + is_selected, NO_FILE) != 0;
-    return (struct st_file_state){table_text(arena, exists ? row + is_selected : ""), exists, is_selected};
+    return (struct st_file_state){table_text(arena, exists ? row + is_selected : ""), exists,
+                                  is_selected};
 }
 
 static void test_row(void **state)
@@ -69,7 +70,8 @@ static void test_row(void **state)
     const struct row *row = *state;
     ST_AUTO(st_arena_reset) struct st_arena arena = {0};
     struct st_file_state states[STATES_MAX];
-    struct st_file_course course = {st_format_of(row->path), .rules = ST_RULES_CURRENT, .states = states};
+    struct st_file_course course = {st_format_of(row->path), .rules = ST_RULES_CURRENT,
+                                    .states = states};
     for (; course.count < STATES_MAX && row->states[course.count] != NULL; course.count++)
         states[course.count] = state_of(&arena, row->states[course.count]);
 
@@ -78,7 +80,8 @@ static void test_row(void **state)
     assert_true(st_file_without_changes(&course, &got));
     assert_string_equal(st_buf_text(&got.text), wanted.text.p);
     assert_int_equal(got.exists, wanted.exists);
-    assert_string_equal(st_buf_text(&got.overlaps), row->overlaps != NULL ? table_text(&arena, row->overlaps).p : "\n");
+    assert_string_equal(st_buf_text(&got.overlaps),
+                        row->overlaps != NULL ? table_text(&arena, row->overlaps).p : "\n");
     st_buf_release(&got.text);
     st_buf_release(&got.overlaps);
 }
@@ -87,6 +90,7 @@ int main(void)
 {
     struct CMUnitTest tests[sizeof rows / sizeof *rows];
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
-        tests[i] = (struct CMUnitTest){.name = rows[i].name, .test_func = test_row, .initial_state = (void *)&rows[i]};
+        tests[i] = (struct CMUnitTest){
+            .name = rows[i].name, .test_func = test_row, .initial_state = (void *)&rows[i]};
     return cmocka_run_group_tests(tests, NULL, NULL) > 0;
 }

@@ -27,19 +27,19 @@
 /* The header has to fit into a value. Bytes. */
 #define REVERTED_SIZE_MAX (ST_VALUE_SIZE_MAX / 2)
 
-struct change {
+struct past_change {
     const struct st_file_version *version;
     const struct st_save *save; /* its last one; NULL: it has no edit, like a deletion */
     bool is_selected, is_placed;
-    struct change *undone_by;
+    struct past_change *undone_by;
 };
 
 struct file_undo {
     struct st_tracked t;
     struct st_file_versions versions;
     struct st_saves saves;
-    struct change *changes; /* one for each version, the newest first */
-    size_t count;           /* up to the oldest selected one */
+    struct past_change *changes; /* one for each version, the newest first */
+    size_t count;                /* up to the oldest selected one */
     struct st_buf states, reverted;
     struct st_remaining_file remaining;
     bool is_presumed;
@@ -75,7 +75,7 @@ static bool is_authored(const struct st_save *save)
                             (save->header.flags & ST_SAVE_ADOPTED) == 0);
 }
 
-static bool reverts(const struct change *undo, const struct change *earlier)
+static bool reverts(const struct past_change *undo, const struct past_change *earlier)
 {
     const struct st_change_origin *origin = &earlier->version->origin;
     for (struct st_str rest = undo->save != NULL ? undo->save->header.reverted : ST_STR("");
@@ -95,10 +95,10 @@ static bool reverts(const struct change *undo, const struct change *earlier)
 /* What is taken back already stays so, even if the selection has the undo as well. */
 static void skip_undone(struct file_undo *u)
 {
-    struct change *end = u->changes + u->versions.count;
-    for (struct change *undo = u->changes; undo < end; undo++) {
+    struct past_change *end = u->changes + u->versions.count;
+    for (struct past_change *undo = u->changes; undo < end; undo++) {
         bool is_undo = undo->save != NULL && undo->save->header.reverted.n > 0;
-        for (struct change *c = undo + 1; is_undo && undo->undone_by == NULL && c < end; c++) {
+        for (struct past_change *c = undo + 1; is_undo && undo->undone_by == NULL && c < end; c++) {
             if (!reverts(undo, c))
                 continue;
             undo->is_selected &= !c->is_selected;
@@ -128,9 +128,12 @@ static void select_changes(struct file_undo *u, const struct st_take_back *reque
                            const struct st_git_users *users)
 {
     for (size_t i = 0; i < u->versions.count; i++) {
-        struct change *c = &u->changes[i];
+        struct past_change *c = &u->changes[i];
         const struct st_file_version *v = c->version = &u->versions.list[i];
-        const struct st_save *save = v->edits_after > 0 ? st_saves_get(&u->saves, st_saves_age_of_edit(&u->saves, v->edits_after)) : NULL;
+        const struct st_save *save =
+            v->edits_after > 0
+                ? st_saves_get(&u->saves, st_saves_age_of_edit(&u->saves, v->edits_after))
+                : NULL;
         if (save != NULL && save->time.ms == v->origin.time_ms && v->change != ST_FILE_DELETED)
             c->save = save;
         c->is_selected = is_authored(c->save) && st_take_back_selects(request, users, &v->origin);
@@ -138,7 +141,7 @@ static void select_changes(struct file_undo *u, const struct st_take_back *reque
     skip_undone(u);
 
     for (size_t i = 0; i < u->versions.count; i++) {
-        const struct change *c = &u->changes[i];
+        const struct past_change *c = &u->changes[i];
         bool is_import = c->save != NULL && c->save->header.imported != 0;
         u->count = c->is_selected ? i + 1 : u->count;
         u->is_presumed |= c->is_selected && c->version->origin.writer[0] != '\0' && !is_import;
@@ -146,7 +149,7 @@ static void select_changes(struct file_undo *u, const struct st_take_back *reque
     name_selected(u);
 
     /* If an undo was undone, the lines that came back are no work of whoever did that. So both go too. */
-    for (struct change *c = u->changes; c < u->changes + u->count; c++)
+    for (struct past_change *c = u->changes; c < u->changes + u->count; c++)
         if (c->undone_by != NULL && (c->save == NULL || c->save->header.reverted.n > 0))
             c->is_selected = c->undone_by->is_selected = true;
 }
@@ -161,7 +164,7 @@ struct placing {
 };
 
 /* A long save has several records. */
-static size_t first_age(struct st_saves *h, const struct change *c)
+static size_t first_age(struct st_saves *h, const struct past_change *c)
 {
     return st_saves_age_of_edit(h, MIN(c->version->edits_before + 1, c->version->edits_after));
 }
@@ -177,7 +180,7 @@ static void add_state(struct placing *p)
     st_buf_add(&p->u->states, &p->state, sizeof p->state);
 }
 
-static void place(struct placing *p, struct change *c)
+static void place(struct placing *p, struct past_change *c)
 {
     bool is_deletion = c->version->change == ST_FILE_DELETED;
     bool may_join =
@@ -194,35 +197,37 @@ static void place(struct placing *p, struct change *c)
 }
 
 /* A merge with a selected save may hide a concurrent one. So each save of others comes as early as it can. */
-static void place_concurrent(struct placing *p, const struct change *selected)
+static void place_concurrent(struct placing *p, const struct past_change *selected)
 {
     struct st_saves *h = &p->u->saves;
     for (size_t i = (size_t)(selected - p->u->changes); selected->save != NULL && i-- > 0;) {
-        struct change *c = &p->u->changes[i];
+        struct past_change *c = &p->u->changes[i];
         if (c->save == NULL)
             return;
         if (c->is_selected || c->is_placed ||
             st_set_has(st_saves_ancestry(h, c->save->age), selected->save->age))
             continue;
 
-        if (st_sets_equal(st_saves_union(h, p->set, st_saves_ancestors(h, first_age(h, c))), p->set))
+        if (st_sets_equal(st_saves_union(h, p->set, st_saves_ancestors(h, first_age(h, c))),
+                          p->set))
             place(p, c);
     }
 }
 
 static void find_states(struct file_undo *u)
 {
-    const struct change *first = &u->changes[u->count - 1];
+    const struct past_change *first = &u->changes[u->count - 1];
     const struct st_file_version *v = first->version;
     bool is_anew = first->save != NULL && (first->save->header.flags & ST_SAVE_ANEW) != 0;
     struct placing p = {u, .set = ST_NO_SAVES};
     p.state.exists = v->change != ST_FILE_ADDED && v->change != ST_FILE_RESTORED && !is_anew;
-    size_t older = v->edits_after > 0 ? first_age(&u->saves, first) + (first->save != NULL) : SIZE_MAX;
+    size_t older =
+        v->edits_after > 0 ? first_age(&u->saves, first) + (first->save != NULL) : SIZE_MAX;
     if (v->edits_after > 0 && st_saves_reach(&u->saves, older))
         p.set.first = p.set.end = older;
 
     for (size_t i = u->count; i-- > 0;) {
-        struct change *c = &u->changes[i];
+        struct past_change *c = &u->changes[i];
         if (c->version->follows_dropped)
             st_saves_check(&u->saves, ST_NOT_FOUND);
         if (c->is_selected)
@@ -298,7 +303,7 @@ int st_file_take_back(strata *s, const struct st_take_back *request,
                           .reverted = st_buf_new(),
                           .remaining = {.text = st_buf_new(), .overlaps = st_buf_new()}};
     u.t.reads_recent = true;
- int code = st_tracked_read(&u.t);
+    int code = st_tracked_read(&u.t);
     if (code == STRATA_OK)
         code = st_file_versions_read(s, path, request->since_ms - 1, 0, &u.versions);
     if (code != STRATA_OK || u.t.presence.is_view)

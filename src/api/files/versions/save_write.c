@@ -82,7 +82,7 @@ enum st_code st_tracked_frame_save(struct st_tracked *t)
         header->flags |= t->origin;
     if (t->merge.is_full)
         header->flags |= ST_SAVE_FULL;
-    if (t->e != NULL && st_tracked_is_adopted(t) && !t->e->file.is_job_edit)
+    if (t->origin == 0 && t->e != NULL && st_tracked_is_adopted(t) && !t->e->file.is_job_edit)
         header->flags |= ST_SAVE_ADOPTED;
     if (t->resets.count > 0)
         header->flags |= ST_SAVE_VERIFY;

@@ -1,7 +1,7 @@
 /* shared_files.c - see shared_files.h. */
 #include "frontends/cli/files/shared_files.h"
 
-#include "actions/output/authors.h"
+#include "actions/output/author_filter.h"
 #include "actions/output/file_changes.h"
 #include "actions/output/tones.h"
 #include "actions/pending/overlaps.h"
@@ -300,7 +300,7 @@ int shared_files_diff(struct cli *c, uint64_t since_ms, bool only_sizes)
     for (size_t i = 0; i < json_array_size(authors); i++)
         put_author(json_array_get(authors, i));
     if (json_array_size(authors) > 0)
-        cli_put("\n");
+        (void)putchar('\n');
     if (only_sizes)
         put_sizes(c->list);
     else

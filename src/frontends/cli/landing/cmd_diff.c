@@ -6,7 +6,7 @@
  * terminal we read the diff once before. If it could steer the terminal, we print it ourselves, spelled out.
  */
 #include "actions/facts/take_back.h"
-#include "actions/output/authors.h"
+#include "actions/output/author_filter.h"
 #include "actions/output/range_output.h"
 #include "actions/output/summaries/report.h"
 #include "actions/output/tones.h"
@@ -559,7 +559,7 @@ static int diff_selected(struct cli *c, struct st_take_back *request)
         return cli_json(c, json_incref(call.result));
 
     cli_note(c, "`strata revert` with these options would take back this:");
- take_back_put(c->s, stdout, call.result, !cli_given(c, &opt_stat));
+    take_back_put(c->s, stdout, call.result, !cli_given(c, &opt_stat));
     return 0;
 }
 

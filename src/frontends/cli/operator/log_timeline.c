@@ -1,5 +1,5 @@
 /* log_timeline.c - `log --all` and its filters. */
-#include "actions/output/authors.h"
+#include "actions/output/author_filter.h"
 #include "api/internal/file_history.h"
 #include "api/internal/front_links.h"
 #include "base/os/terminal.h"

@@ -276,7 +276,7 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
     same "$(cat "$A/tests.md")" 'Run the tests twice.'
     at a try 1 -C a status
     hasnt "$(in_claude a log "$A/tests.md" && in_claude a history "$A/tests.md" && in_claude a track)" linked/
-    has "$(in_claude a revert "$A" --to 1h 2>&1)" 'with a slash'
+    has "$(in_claude a revert "$A" --to 1h 2>&1)" '3 newer kept'
 
     put "$A/MEMORY.md" '# One' 'port: 1' '' '# Two' text '' '# Three' 'size: 1'
     sync_homes a b

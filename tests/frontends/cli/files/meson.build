@@ -33,6 +33,8 @@ command_tests += {'preview-property': files('preview_property.bats')}
 test('preview-property-search', search, args: ['env', 'SEED={seed}', bats.full_path(), files('preview_property.bats')],
   env: cli_env + in_memory, depends: programs, suite: 'searches', timeout: search_timeout)
 command_tests += {'share': files('share.bats')}
+command_tests += {'taking-back': files('taking_back.bats')}
+tests_in_memory += ['taking-back']
 command_tests += {'share-advice': files('share_advice.bats')}
 command_tests += {'share-clients': files('share_clients.bats')}
 command_tests += {'share-clients-kills': files('share_clients_kills.bats')}

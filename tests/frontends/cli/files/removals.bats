@@ -279,8 +279,7 @@ b_changes_lists() {
     text_is b/memory/new.md new
     text_is b/docs/page1.md 'page 1|outside'
     run ! on a revert nowhere/ --to "$time"
-    run ! on a revert memory --to "$time"
-    has "$output" "end it with a slash"
+    has "$(on a revert memory --to "$time")" '0 restored, 0 reverted'
 }
 
 @test "revert ./ closes the item, and writes the files of a deletion on hold" {

@@ -170,8 +170,13 @@ disagree_about_port() {
     on a status --agent ann
     text_is a/n.md '- zero|- one|- two'
 
-    on a revert n.md --to "$(on a blame n.md --json | jq -r '.data.lines[2].time')"
-    text_is a/n.md '- one|- two'
+    on a log -p n.md --json | jq -e '.data.changes[0] | .concurrent and (.diff | contains("zero") | not)'
+
+    # A time gives what the file had then, with all that was merged into it.
+    saved=$(on a blame n.md --json | jq -r '.data.lines[2].time')
+    put a/n.md '- zero' '- one' '- two' '- later'
+    on a revert n.md --to "$saved"
+    text_is a/n.md '- zero|- one|- two'
 }
 
 @test "a long text keeps its order if a part of it was there before" {

@@ -1,5 +1,5 @@
-/* authors.c - see authors.h. */
-#include "actions/output/authors.h"
+/* author_filter.c - see author_filter.h. */
+#include "actions/output/author_filter.h"
 
 #include "actions/output/file_changes.h"
 #include "actions/output/print_lines.h"

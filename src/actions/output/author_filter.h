@@ -1,6 +1,6 @@
-/* authors.h - what `--by` selects in the timeline, and what each author has done. An `int` is a code of strata.h. */
-#ifndef ST_OUTPUT_AUTHORS_H
-#define ST_OUTPUT_AUTHORS_H
+/* author_filter.h - what `--by` selects in the timeline, and what each author has done. An `int` is a code of strata.h. */
+#ifndef ST_OUTPUT_AUTHOR_FILTER_H
+#define ST_OUTPUT_AUTHOR_FILTER_H
 
 #include "actions/output/timeline.h"
 
