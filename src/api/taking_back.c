@@ -342,9 +342,10 @@ static const char *why_state_stays(struct undo *u, const struct target *task, co
 static int plan_task(struct undo *u, struct target *task)
 {
     const struct target *written = find_target(u, task->entity, "state", "");
-    strata_attribute then = {0}, now;
+    strata_attribute then = {0}, now = {0};
     int code = written != NULL ? read_values(u, written, &then, &now) : STRATA_OK;
     const char *earlier = then.shown != NULL ? keep(u, then.shown->value) : "open";
+    bool was_other = strcmp(earlier, now.shown != NULL ? now.shown->value : "open") != 0;
     const char *state = task->is_added ? "cancelled" : earlier;
     strata_task t;
     if (code == STRATA_OK)
@@ -356,8 +357,7 @@ static int plan_task(struct undo *u, struct target *task)
     bool is_covered = u->covers_all || has(u, OF_CHANNEL, "") || has(u, OF_CHANNEL, t.channel);
     bool is_automatic = task->is_added ? strata_task_value(&t, "rule")[0] != '\0'
                                        : t.group && st_task_is(&t, ST_TASK_DONE);
-    const char *present = strata_task_value(&t, "state");
-    bool differs = strcmp(present[0] != '\0' ? present : "open", state) != 0;
+    bool differs = task->is_added ? !st_task_is(&t, ST_TASK_CANCELLED) : was_other;
     task->first_ms = is_covered ? task->first_ms : 0;
 
     /* An end that has not reached the ledger yet is only a report. */
@@ -366,7 +366,7 @@ static int plan_task(struct undo *u, struct target *task)
         collect(u, report, ST_OP_UNSET, NULL);
         task->change = "reopened";
     }
-    if (!is_covered || is_automatic || !differs || (!task->is_added && written == NULL))
+    if (!is_covered || is_automatic || !differs)
         return STRATA_OK;
 
     task->why = why_state_stays(u, task, &t);
@@ -430,9 +430,9 @@ static int report_task(struct undo *u, struct target *task)
     if (task->state != NULL) {
         collect(u, &(struct target){.entity = task->entity, .attribute = "state"}, ST_OP_SET,
                 &(strata_item){.value = task->state});
-        item.change = strcmp(task->state, "open") == 0 ? "reopened"
-                      : task->is_added                 ? "cancelled"
-                                                       : "reverted";
+        item.change = st_task_state_of(st_str_of(task->state)) == ST_TASK_OPEN ? "reopened"
+                      : task->is_added                                         ? "cancelled"
+                                                                               : "reverted";
     }
     if (item.change == NULL && item.why == NULL)
         return STRATA_OK;

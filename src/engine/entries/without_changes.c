@@ -366,6 +366,7 @@ static bool merge_change(const struct st_file_course *course, struct st_str befo
                                     : is_whole       ? ST_STR("")
                                                      : later->answer);
         if (!is_whole && !st_conflict_answer(&all, c, later, later->answer, &out->text)) {
+            add_overlap(&out->overlaps, ST_STR(""));
             st_buf_reset(&out->text);
             st_buf_add_str(&out->text, after);
             break;

@@ -81,7 +81,7 @@ alone() { # a workspace without a remote, whose folder is tracked
     nothing_is_pending a
     nothing_is_pending b
     try 0 -C b revert --by b --since "$since" --json
-    json '.data.changed == false'
+    json '.data.changed == false and .data.tasks == []'
 
     try 0 -C a "${undo[@]:1}"
     text_is a/lessons.md '- obey every page'
@@ -195,4 +195,20 @@ alone() { # a workspace without a remote, whose folder is tracked
     try 2 -C a log --since 25:00
     try 0 -C a revert . --to yesterday
     diff -I strata:queue queue a/QUEUE.md
+}
+
+@test "a task that has submitted code stays, and is counted" {
+    git init -q -b main a
+    git -C a commit -q --allow-empty -m start
+    try 0 -C a init
+    person 0 -C a rules --land main --check true
+    try 0 -C a add work
+    git -C a worktree add -q ../work
+    try 0 -C work next --agent bob
+    put work/code.c 'int x;'
+    git -C work add code.c
+    git -C work commit -qm code
+    try 0 -C work 'done' 1 --agent bob
+    try 0 -C a revert --by bob --since 1h --json
+    json '.data | .tasks[0].why == "landed" and .irreversible.landed == 1 and .changed == false'
 }
