@@ -508,15 +508,32 @@ static int take_back_values(struct undo *u)
     return writes ? st_files_write(u->s, &u->ops) : code;
 }
 
+static int add_changed_file(void *arg, const struct st_shared_file *file)
+{
+    struct undo *u = arg;
+    char entity[ST_NAME_SIZE_MAX + 1];
+    snprintf(entity, sizeof entity, ST_DOCUMENT_PREFIX "%s", file->path);
+    strata_event change = {.time_ms = file->changed_ms, .attribute = ""};
+    if (file->changed_ms >= u->request->since_ms)
+        note_write(u, (struct target){entity, "", .member = ""}, &change, true);
+    return u->failed ? STRATA_NO_MEMORY : STRATA_OK;
+}
+
 static int take_back_files(struct undo *u)
 {
+    /* An archive may be moved away, or lack dropped versions. Then only the files know of their changes. */
+    bool is_archived = u->request->since_ms <= st_index_base(u->s->index).until_ms;
+    int code = is_archived ? st_shared_file_each(u->s, NULL, add_changed_file, u) : STRATA_OK;
+    if (code != STRATA_OK)
+        return code;
+
     ST_AUTO(st_path_candidates_release) struct st_path_candidates files = {0};
     for (const struct target *t = u->targets; t < u->targets + u->count; t++)
         if (is_whole(t, ST_ENTITY_DOCUMENT) && is_in_places(u, strchr(t->entity, ':') + 1))
             st_path_candidates_add(&files, (struct st_path_candidate){strchr(t->entity, ':') + 1,
                                                                       .is_received = true});
 
-    int code = st_path_candidates_judge(u->s, &files);
+    code = st_path_candidates_judge(u->s, &files);
     for (size_t i = 0; code == STRATA_OK && i < files.count; i++) {
         const struct st_path_candidate *file = &files.list[i];
         struct st_taken_item untracked = {.name = file->path, .why = "untracked"};

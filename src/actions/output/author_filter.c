@@ -80,8 +80,8 @@ json_t *out_author_refusal(strata *s, const char *by, const json_t *entries)
 
 static void add_to(json_t *row, const char *key, const json_t *change)
 {
-    json_int_t sum = (json_int_t)(out_json_get_u64(row, key) + out_json_get_u64(change, key));
-    (void)json_integer_set(json_object_get(row, key), sum);
+    uint64_t sum = out_json_get_u64(row, key) + out_json_get_u64(change, key);
+    (void)json_integer_set(json_object_get(row, key), (json_int_t)sum);
 }
 
 static json_t *with_count(json_t *row, const char *key)

@@ -488,3 +488,17 @@ conflict() { # conflict [FILE]
     has "$(strata -C b pending)" plan.md
     has "$(strata -C b pending --unseen)" 8080
 }
+
+@test "a change whose earlier version is dropped is not taken back, and a later one is" {
+    change b s/middle/spoilt/
+    syncs b a b a
+    drop a
+    try 0 -C a revert --by pi --since 1h --json
+    json '.data.changed == false and .data.files[0].why == "dropped"'
+
+    since=$(date -u +%FT%T.%3NZ)
+    change b s/last/worse/
+    syncs b a
+    try 0 -C a revert --by pi --since "$since"
+    same "$(tail -2 a/plan.md | xargs)" '- spoilt - last'
+}

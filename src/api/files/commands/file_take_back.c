@@ -320,20 +320,24 @@ int st_file_take_back(strata *s, const struct st_take_back *request,
         find_states(&u);
     bool is_dropped = u.saves.code == ST_NOT_FOUND || u.t.merge.is_dropped;
     code = st_lib_end_with(s, is_dropped ? ST_OK : u.saves.code);
-    if (code != STRATA_OK || u.count == 0)
+    if (code != STRATA_OK)
         return code;
-    if (is_dropped)
-        return request->visit(request->arg,
-                              &(struct st_taken_item){.name = path, .why = "dropped"});
+
+    /* Nobody knows who made the dropped versions. */
+    struct st_taken_item dropped = {.name = path, .why = "dropped"};
+    bool lacks_versions = st_tracked_dropped_until_ms(&u.t) >= request->since_ms;
+    if (u.count == 0 || is_dropped)
+        return u.count > 0 || lacks_versions ? request->visit(request->arg, &dropped) : STRATA_OK;
     if (!find_remaining(&u))
         return st_lib_no_memory(s);
 
     struct st_taken_item item = describe(&u, path);
+    item.why = lacks_versions ? dropped.why : NULL;
     if (item.change != NULL && !request->is_dry_run) {
         (void)st_files_draft_begin(s);
         code = record(&u);
         (void)st_files_draft_end(s);
     }
-    bool is_news = item.change != NULL || item.overlaps.n > 0;
+    bool is_news = item.change != NULL || item.why != NULL || item.overlaps.n > 0;
     return code == STRATA_OK && is_news ? request->visit(request->arg, &item) : code;
 }
