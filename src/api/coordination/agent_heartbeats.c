@@ -19,9 +19,6 @@
 #define SIGN_MS 1000
 /* If a wait is not confirmed for so long, its process was killed or stopped. Milliseconds. */
 #define WAIT_FRESH_MS 10000
-/* A client reports no end of a tool call that a person interrupts or never approves. So a call counts
- * as work only for so long. Milliseconds. */
-#define TOOL_CALL_MS_MAX (60ull * 60 * 1000)
 /* Calls may overlap. If two get the same slot, the first end counts for both. */
 #define TOOL_CALL_SLOTS 32
 
@@ -190,7 +187,7 @@ static uint64_t running_call(const struct presence_file *file, uint64_t now_ms)
     for (size_t i = 0; i < TOOL_CALL_SLOTS; i++)
         if (file->call_began_ms[i] > latest && file->call_began_ms[i] <= now_ms)
             latest = file->call_began_ms[i];
-    if (now_ms - latest > TOOL_CALL_MS_MAX)
+    if (now_ms - latest > ST_TOOL_CALL_MS_MAX)
         return 0;
     return st_process_fate(&file->client.process) == ST_FATE_RUNS ? latest : 0;
 }

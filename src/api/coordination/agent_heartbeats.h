@@ -5,6 +5,10 @@
 #include "api/handle/handle.h"
 #include "base/os/other_process.h"
 
+/* A client reports no end of a tool call that a person interrupts or never approves. So a call counts
+ * as work only for so long. Milliseconds. */
+#define ST_TOOL_CALL_MS_MAX (60ull * 60 * 1000)
+
 struct st_client {
     struct st_process_name process;
     uint64_t session;  /* its key; 0: the agent is no session */

@@ -100,7 +100,7 @@ static const struct st_local_row in_views[] = {
      "A client's links to skills; a cache of what Git ignores."},
     {"kept-from-git", ST_OMIT, ST_NO_TEXT, "A cache of the names that Git is to ignore."},
     {"edited lent ignored-by-*", ST_OMIT, ST_NO_TEXT, "In a linked worktree: whether it has edits, what it has inherited, and what commits leave out."},
-    {"marks/", ST_OMIT, ST_NO_TEXT, "Who has read a tracked file, and who is about to write it."},
+    {"marks/", ST_OMIT, ST_NO_TEXT, "Who has read a tracked file, who is about to write it, and when agents' shell commands ran."},
     {"lock exclude.lock busy writing creating ignoring-*/ *.new", ST_OMIT, ST_NO_TEXT, "Locks, and work in progress."},
     {0},
 };

@@ -1,4 +1,5 @@
 library_sources += files(
+  'call_marks.c',
   'creating.c',
   'displaced.c',
   'replacing.c',

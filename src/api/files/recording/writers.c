@@ -2,12 +2,14 @@
 #include "api/files/recording/writers.h"
 
 #include "api/coordination/claims.h"
+#include "api/files/disk/call_marks.h"
 #include "api/files/recording/appending.h"
 #include "api/files/versions/authors.h"
 #include "api/internal/people.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 /* Asking Git costs a process, so edits of a file that follow each other within this time do not ask. */
 #define SAME_USER_MS (60u * 60 * 1000)
@@ -142,7 +144,7 @@ uint64_t st_time_of_save(const strata *s, const struct st_file_stamp *stamp)
 }
 
 /* NULL: no agent fits, or several do. The name is lent until the handle reads the claims again. */
-static const char *presumed_writer(strata *s, uint64_t saved_ms)
+static const char *caller_or_holder(strata *s, uint64_t saved_ms)
 {
     bool follows_save = s->log.env->wall_ms(s->log.env->ctx) <= saved_ms + PRESUMED_MS;
     bool is_agent = !s->files->is_bystander && strcmp(s->agent, s->files->agent) != 0;
@@ -157,15 +159,37 @@ static const char *presumed_writer(strata *s, uint64_t saved_ms)
             return NULL;
         writer = claim->lease.holder.p;
     }
-    bool is_named = writer[0] != '\0' && strcmp(writer, s->files->agent) != 0;
-    return is_named ? writer : NULL;
+    return writer[0] != '\0' ? writer : NULL;
+}
+
+/* A tool call at the time of the save says more than a later command or a claim. */
+static void presume(const struct st_tracked *t, uint64_t saved_ms, char out[ST_AGENT_SIZE_MAX + 1])
+{
+    char in_call[ST_AGENT_SIZE_MAX + 1];
+    int callers = st_call_marks_find(t->s, t->e->path, saved_ms, in_call);
+    const char *writer = callers > 0 ? in_call : caller_or_holder(t->s, saved_ms);
+    if (callers <= 1 && writer != NULL && strcmp(writer, t->s->files->agent) != 0)
+        snprintf(out, ST_AGENT_SIZE_MAX + 1, "%s", writer);
+}
+
+/* The files of a moved folder keep their times. But its own ctime is then later than its mtime. 0: none has moved. */
+static uint64_t move_time_ms(const struct st_tracked *t)
+{
+    const char *root = t->s->files->root;
+    struct st_pathname folder = st_path_in(root, "%s", t->e->path);
+    uint64_t moved_ms = 0;
+    while (st_path_cut_name(folder.text) && strlen(folder.text) > strlen(root)) {
+        struct st_file_stamp stamp = st_file_stamp_follow(folder.text);
+        if (stamp.ctime_ns > stamp.mtime_ns)
+            moved_ms = MAX(moved_ms, st_time_of_save(t->s, &stamp));
+    }
+    return moved_ms;
 }
 
 void st_tracked_presume_writer(struct st_tracked *t, uint64_t saved_ms)
 {
-    const char *writer = presumed_writer(t->s, saved_ms);
-    if (writer != NULL)
-        snprintf(t->save.presumed_writer, sizeof t->save.presumed_writer, "%s", writer);
+    uint64_t moved_ms = move_time_ms(t);
+    presume(t, MAX(saved_ms, moved_ms), t->save.presumed_writer);
 }
 
 /* A deleted file has no time. But the deletion has changed the nearest folder that is left. */
@@ -181,6 +205,21 @@ static uint64_t deletion_time_ms(const struct st_tracked *t)
 
 void st_tracked_presume_deleter(const struct st_tracked *t, char out[ST_AGENT_SIZE_MAX + 1])
 {
-    const char *writer = presumed_writer(t->s, deletion_time_ms(t));
-    snprintf(out, ST_AGENT_SIZE_MAX + 1, "%s", writer != NULL ? writer : t->author);
+    snprintf(out, ST_AGENT_SIZE_MAX + 1, "%s", t->author);
+    presume(t, deletion_time_ms(t), out);
+}
+
+const char *st_view_presume_editor(strata *s, const char *path, struct st_file_ops *ops)
+{
+    char agent[ST_AGENT_SIZE_MAX + 1];
+    struct st_file_stamp stamp = st_file_stamp_follow(st_path_in(s->files->root, "%s", path).text);
+    bool is_one = st_call_marks_find(s, path, st_time_of_save(s, &stamp), agent) == 1;
+    const char *editor = is_one ? st_arena_text(&ops->arena, st_str_of(agent)) : NULL;
+    if (editor == NULL)
+        return s->files->agent;
+
+    for (size_t i = 0; i < ops->count; i++)
+        if (ops->list[i].agent.n == 0)
+            ops->list[i].agent = st_str_of(editor);
+    return editor;
 }

@@ -7,7 +7,7 @@
  * A linked worktree is named after its agent or task, so only the main one writes members.
  * The dashboard acts under the login name. So its first action adds a member with that name as WORKTREE.
  *
- * A claim or a command can also show which agent has saved a file. That is no proof, so the header of
+ * A tool call, a claim or a command can also show which agent has saved a file. That is no proof, so the header of
  * the save names this *presumed writer* only for display. Merges and guesses use the record's agent.
  * A deletion has no header, so its record has that name as its agent.
  */

@@ -5,6 +5,7 @@
 #include "api/files/views/adopted_layout.h"
 
 #include "api/files/recording/appending.h"
+#include "api/files/recording/writers.h"
 #include "api/files/views/views.h"
 #include "api/internal/front_sharing.h"
 #include "base/git/git_layout.h"
@@ -60,6 +61,7 @@ int st_adopted_layout_record(strata *s, const struct st_file_entry *e, struct st
     out->has_replaced = edit.replaces_all;
     out->dropped = st_layout_record(&r.call, &r.layout, edit);
     code = end_layout_read(s, &r);
+    (void)st_view_presume_editor(s, e->path, &ops);
 
     size_t written;
     return code == STRATA_OK && ops.count > 0 ? st_files_append(s, &ops, &written) : code;

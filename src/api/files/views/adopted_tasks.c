@@ -7,6 +7,7 @@
  */
 #include "api/files/views/adopted_tasks.h"
 
+#include "api/files/recording/writers.h"
 #include "api/imports/task_import.h"
 
 #include <inttypes.h>
@@ -119,7 +120,9 @@ int st_adopted_add_tasks(strata *s, const char *path, const struct st_new_tasks 
 {
     if (new->count == 0)
         return STRATA_OK;
-    struct st_acting acting = st_act_as(s, s->files->agent);
+
+    ST_AUTO(st_file_ops_release) struct st_file_ops none = {0};
+    struct st_acting acting = st_act_as(s, st_view_presume_editor(s, path, &none));
     int code = add_tasks(s, path, new, arena);
     st_acting_end(&acting);
     return code;

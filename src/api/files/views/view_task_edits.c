@@ -1,6 +1,6 @@
 /*
  * view_task_edits.c - applies the changes in an edited view, as the commands would. Their author is
- * the work tree's agent.
+ * the agent whose tool call has saved the file, or else the work tree's.
  *
  * A view is written only after its edit is recorded. So an error that would come again must not end
  * the work, or the file would never be read or written again.
@@ -10,6 +10,7 @@
 #include "api/commits/git_tree.h"
 #include "api/files/git/file_questions.h"
 #include "api/files/recording/appending.h"
+#include "api/files/recording/writers.h"
 #include "api/files/views/view_holds.h"
 #include "api/internal/saved_outcomes.h"
 #include "api/tasks/task_deleted_lines.h"
@@ -22,7 +23,7 @@
 
 struct task_edits {
     strata *s;
-    const char *path;
+    const char *path, *author;
     const struct st_file_ops *ops;
     size_t refused;
     bool has_reports_lock;
@@ -327,6 +328,16 @@ static int set_state(struct task_edits *w, const struct st_wish *x)
     return code == STRATA_OK && state == ST_TASK_HELD ? update_state(w->s, id, word, NULL) : code;
 }
 
+/* The author is only presumed, so it does not get the rights of a task's holder. */
+static int set_state_as_allowed(struct task_edits *w, const struct st_wish *x)
+{
+    bool is_claimed = st_task_holder_within(w->s, x->entity.p) != NULL;
+    struct st_acting acting = st_act_as(w->s, is_claimed ? w->s->files->agent : w->author);
+    int code = set_state(w, x);
+    st_acting_end(&acting);
+    return code;
+}
+
 /* A line counts as a whole. So if its fields were refused, its wishes are too. */
 static bool is_left_out(struct task_edits *w, const struct st_wish *x)
 {
@@ -353,7 +364,7 @@ static int carry_out(struct task_edits *w)
     for (size_t i = 0; code == STRATA_OK && i < w->ops->wish_count; i++) {
         const struct st_wish *x = &w->ops->wishes[i];
         if (x->kind == ST_WISH_STATE && !is_left_out(w, x))
-            code = refusal(w, set_state(w, x), x->entity.p + 1);
+            code = refusal(w, set_state_as_allowed(w, x), x->entity.p + 1);
     }
     return code;
 }
@@ -362,7 +373,7 @@ static int grant_wishes(struct task_edits *w)
 {
     strata *s = w->s;
     st_fd_close(&s->marks_fd); /* each agent has its own read marks */
-    struct st_acting acting = st_act_as(s, s->files->agent);
+    struct st_acting acting = st_act_as(s, w->author);
     ST_AUTO(st_fd_close) int lock = st_task_reports_lock(s, LOCK_WAIT_MS);
     w->has_reports_lock = lock >= 0;
     s->stays_local = true; /* any command or hook may find the edit */
@@ -375,15 +386,16 @@ static int grant_wishes(struct task_edits *w)
 
 int st_files_wishes(strata *s, const char *path, const struct st_file_ops *ops, size_t *refused)
 {
-    struct task_edits w = {.s = s, .path = path, .ops = ops};
+    struct task_edits w = {.s = s, .path = path, .author = s->files->agent, .ops = ops};
     int code = grant_wishes(&w);
     *refused = w.refused;
     return code;
 }
 
-int st_files_record(strata *s, const char *path, const struct st_file_ops *ops, size_t *refused)
+int st_files_record(strata *s, const char *path, struct st_file_ops *ops, size_t *refused)
 {
-    struct task_edits w = {.s = s, .path = path, .ops = ops};
+    const char *author = st_view_presume_editor(s, path, ops);
+    struct task_edits w = {.s = s, .path = path, .author = author, .ops = ops};
     int code = st_view_screen_ops(s, path, ops);
     if (code == STRATA_OK && ops->count > 0)
         code = write_lines(&w, ops->list, ops->count);

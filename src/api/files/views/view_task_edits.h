@@ -8,7 +8,7 @@
 bool st_files_is_refusal(int code);
 /* Records an edit of a view: its operations, then its wishes. A line that is refused is reported and
  * left out, so the next rendering restores it. *refused counts operations and wishes. */
-[[nodiscard]] int st_files_record(strata *s, const char *path, const struct st_file_ops *ops,
+[[nodiscard]] int st_files_record(strata *s, const char *path, struct st_file_ops *ops,
                                   size_t *refused);
 
 /* Applies the task changes that an edit asks for. Reports and counts refusals (another agent's

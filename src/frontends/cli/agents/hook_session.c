@@ -9,6 +9,7 @@
 #include "actions/output/job_instructions.h"
 #include "actions/output/summaries/prime.h"
 #include "api/internal/ephemeral_clone.h"
+#include "api/internal/front_files.h"
 #include "api/internal/remote_ledger.h"
 #include "api/internal/saved_outcomes.h"
 #include "frontends/cli/agents/client_setup.h"
@@ -61,6 +62,12 @@ bool hook_send_job_edits(struct hook *h)
 
 /* --- start and end ---------------------------------------------------------------------------- */
 
+static void end_calls(strata *s)
+{
+    strata_agent_tool_call(s, NULL, false);
+    st_hook_call_ends(s, NULL);
+}
+
 /* A name needs no quotes: it has only letters, digits, dots and dashes. */
 void hook_tell_environment(const struct hook *h)
 {
@@ -83,7 +90,7 @@ void hook_session_start(struct hook *h)
         return;
     h->verdict = HOOK_STARTS;
     h->memory = hook_memory(h);
-    strata_agent_tool_call(c->s, NULL, false);
+    end_calls(c->s);
 
     struct st_job_note job;
     bool is_of_run = job_of_caller(c->s, c->agent, &job);
@@ -153,6 +160,7 @@ void hook_session_end(struct hook *h)
         return;
     (void)st_file_remove(note_path(h, "idle"));
     (void)st_file_remove(note_path(h, "alone"));
+    end_calls(c->s);
     strata_session_end(c->s, &c->session);
     if (st_job_send_edits(c->s) != STRATA_OK)
         cli_warn(c, "end this job with `strata sync`: %s", strata_last_error(c->s)->message);
@@ -181,7 +189,7 @@ void hook_stop(struct hook *h)
     if (hook_shares_name(h))
         return;
     if (h->c->s != NULL)
-        strata_agent_tool_call(h->c->s, NULL, false);
+        end_calls(h->c->s);
     if (!asked && !hook_send_job_edits(h))
         h->verdict = HOOK_CONTINUES;
 

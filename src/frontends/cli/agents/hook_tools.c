@@ -126,7 +126,15 @@ static void announce_read(struct hook *h, const char *file)
 
 static void announce_write(struct hook *h, const char *file)
 {
-    (void)st_hook_will_write(h->c->s, file, write_of(h));
+    if (st_hook_will_write(h->c->s, file, write_of(h)) != STRATA_OK)
+        st_hook_call_begins(h->c->s, h->call, file);
+}
+
+/* The times of files are coarse. So each hook of a shell command first records the saves from before it. */
+static void record_saves(struct hook *h)
+{
+    cli_update_files(h->c);
+    h->c->files_scanned_ms = st_clock_ms(ST_CLOCK_AWAKE);
 }
 
 void hook_pre_tool(struct hook *h)
@@ -143,6 +151,10 @@ void hook_pre_tool(struct hook *h)
         hook_each_file(h, announce_write);
     if (h->tool == TOOL_READS && h->verdict != HOOK_REFUSES)
         hook_each_file(h, announce_read);
+    if (h->tool == TOOL_SHELL && h->verdict != HOOK_REFUSES) {
+        record_saves(h);
+        st_hook_call_begins(h->c->s, h->call, NULL);
+    }
     if (h->verdict != HOOK_REFUSES && h->tool != TOOL_ASKS && !h->dialect->hides_end_of_call)
         strata_agent_tool_call(h->c->s, h->call, true);
     if (h->tool == TOOL_STRATA && !h->dialect->names_caller_to_server &&
@@ -206,6 +218,10 @@ void hook_post_tool(struct hook *h)
         hook_each_file(h, note_seen);
     if (h->tool == TOOL_OTHER && hook_tool_kind(h->tool_name) == TOOL_EDITS)
         hook_each_file(h, withdraw_write);
+    if (hook_tool_kind(h->tool_name) == TOOL_SHELL)
+        record_saves(h);
+    if (h->call != NULL)
+        st_hook_call_ends(s, h->call);
 
     /* The caller cannot pass a text on, so the messages have to stay unread. */
     if (json_is_true(json_object_get(h->input, "quiet")))

@@ -17,6 +17,7 @@ endif
 command_tests += {'mac-names': files('mac_names.bats')}
 command_tests += {'new-folders': files('new_folders.bats')}
 command_tests += {'outdated-saves': files('outdated_saves.bats')}
+command_tests += {'presumed-authors': files('presumed_authors.bats')}
 command_tests += {'merge': files('merge.bats')}
 command_tests += {'merges': files('merges.bats')}
 command_tests += {'queue': files('queue.bats')}
