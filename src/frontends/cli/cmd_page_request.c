@@ -58,8 +58,9 @@ static int check_offered(struct cli *c)
 {
     const char *hint = "docs/reference/page.md lists what the server offers";
     for (const struct cli_given_option *given = c->given; given->option != NULL; given++) {
+        bool names_decider = strcmp(given->option->name, "--by") == 0 && !cli_is(c, "revert");
         bool names_another = c->person != NULL && strcmp(given->value, c->person) != 0 &&
-                             (given->option == &opt_agent || !strcmp(given->option->name, "--by"));
+                             (given->option == &opt_agent || names_decider);
         if (names_another || is_among(given->option->name, page_refused_options))
             return cli_error(c, STRATA_DENIED, hint, "the server does not take %s",
                              given->option->name);

@@ -19,6 +19,7 @@ const LOST_HINT = 'it may have been done; if you press the button again, it will
  * @property {Seen | null | undefined} seen See seen.js. Null: it depends on no state. Undefined: that is not read yet.
  * @property {{words: Word[], seen: Seen | null}} [undo] Only if it brings back exactly the earlier state.
  * @property {() => void} [done] Called if it succeeds.
+ * @property {(data: any, words: Word[]) => View} [describe] For a command that can succeed in part. It stands for "Done".
  */
 
 /** @type {(Action & Reply<{next?: unknown}>) | undefined} */
@@ -153,13 +154,16 @@ export function forget(place) {
   if (last?.place === place) last = undefined;
 }
 
+/** @param {Word[]} words */
+export const doneNotice = words => h('div.notice', {}, icon('done'), h('b', {}, 'Done'), command(words));
+
 /** How the last action ended, if it belongs here.
  * @param {string} place */
 export function outcome(place, disabled = false) {
   const here = last?.place === place ? last : undefined;
   const next = here?.data?.next;
   const done = here && [
-    h('div.notice', {}, icon('done'), h('b', {}, 'Done'), command(here.words)),
+    here.data && here.describe ? here.describe(here.data, here.words) : doneNotice(here.words),
     typeof next === 'string' && h('p', {}, sentence(next)),
     here.undo && button('Take it back', { place, ...here.undo }, { disabled }),
   ];

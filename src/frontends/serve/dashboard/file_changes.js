@@ -1,7 +1,8 @@
-// Changes of shared files as coloured diffs: of all files since a time, or of one folder with its deleted files.
+// Changes of shared files as coloured diffs: of all files since a time, of one author, or of one folder with its deleted files.
 
 import { button, command, outcome, withArguments } from './actions.js';
 import { parameter } from './address.js';
+import { authorSummary } from './change_authors.js';
 import { diffRow, hunkLines } from './diff_view.js';
 import { h } from './dom.js';
 import { icon } from './icons.js';
@@ -9,6 +10,7 @@ import { author, capital, clock, count, failure, href, more, text, time } from '
 import { seenPath } from './seen.js';
 import { readSlowly } from './slow_reads.js';
 import { draw, update } from './store.js';
+import { readDryRun, takeBackButton, takeBackForm } from './take_back.js';
 
 /** Each read asks for this many files. */
 const PAGE_FILES = 20;
@@ -81,8 +83,11 @@ function diff(change) {
   ];
 }
 
-/** @param {FileChange} change @param {View} title @param {View} [tools] */
-export const changeCard = (change, title, tools) =>
+/** @param {Origin[]} authors */
+const authorNames = authors => authors.map((one, index) => [index > 0 && ', ', author(one)]);
+
+/** @param {FileChange} change @param {View} title @param {View} [tools] @param {View} [form] */
+export const changeCard = (change, title, tools, form) =>
   h(
     'li.change',
     { key: `${change.time} ${change.file}` },
@@ -90,20 +95,35 @@ export const changeCard = (change, title, tools) =>
       'header',
       {},
       title,
-      h(
-        'span',
-        {},
-        `${capital(change.change)} by `,
-        change.authors.map((one, index) => [index > 0 && ', ', author(one)]),
-      ),
+      change.authors && h('span', {}, `${capital(change.change)} by `, authorNames(change.authors)),
       h('span.soft', {}, time(change.time)),
       change.concurrent &&
         h('span.you', { title: 'Its author had not received an edit of another machine' }, 'concurrent'),
       h('span.soft.end', {}, `+${change.added} −${change.removed}`),
       tools,
     ),
+    form,
     diff(change),
   );
+
+/** @param {FileChange} one */
+const fileCard = one => changeCard(one, h('a.link.file-name', { href: href({ file: one.file }) }, text(one.file)));
+
+/** @param {string[]} selector */
+function changesBy(selector) {
+  const { data, error } = readDryRun(selector);
+  if (!data) return failure(error);
+
+  const shown = data.files.slice(0, state.pages * PAGE_FILES);
+  return [
+    takeBackForm(selector) ?? h('p.authors', {}, takeBackButton('Take these back…', selector)),
+    h('ol.changes', {}, shown.map(fileCard)),
+    moreFiles(data.files.length - shown.length),
+  ];
+}
+
+/** @param {number} rest */
+const moreFiles = rest => rest > 0 && more(count(rest, 'more file'), () => update(state, { pages: state.pages + 1 }));
 
 /** @param {SharedFile[]} files @param {string} since @param {number} index */
 function readPage(files, since, index) {
@@ -130,13 +150,11 @@ function changesSince(files, since) {
   const rest = changed.length - state.pages * PAGE_FILES;
   const isEmpty = changes.size === 0 && rest <= 0 && pages.every(page => page.data);
 
-  /** @param {FileChange} one */
-  const card = one => changeCard(one, h('a.link.file-name', { href: href({ file: one.file }) }, text(one.file)));
   return [
     failure(pages.find(page => page.error)?.error),
     isEmpty && h('p.soft', {}, noDifference(changed.length, since)),
-    h('ol.changes', {}, [...changes.values()].map(card)),
-    rest > 0 && more(count(rest, 'more file'), () => update(state, { pages: state.pages + 1 })),
+    h('ol.changes', {}, [...changes.values()].map(fileCard)),
+    moreFiles(rest),
   ];
 }
 
@@ -150,26 +168,27 @@ function changes(files, folder) {
   const asked = parameter('changes') ?? '';
   const period = Object.hasOwn(PERIODS, asked) ? asked : 'yesterday';
   const since = startOf(period);
+  const by = parameter('by');
+  const selector = withArguments(folder ? [folder] : [], [...(by ? [`--by=${by}`] : []), '--since', since]).map(String);
   const tabs = Object.entries(PERIODS).map(([name, { label }]) =>
     h(
       'a',
-      { href: href({ ...(folder && { folder }), changes: name }), 'aria-current': name === period && 'true' },
+      {
+        href: href({ ...(folder && { folder }), changes: name, ...(by && { by }) }),
+        'aria-current': name === period && 'true',
+      },
       label,
     ),
   );
   return [
-    h(
-      'div.review-bar',
-      {},
-      h('p', {}, tabs),
-      command(['diff', ...withArguments(folder ? [folder] : [], ['--since', since])]),
-    ),
-    changesSince(files, since),
+    h('div.review-bar', {}, h('p', {}, tabs), command(['diff', ...selector])),
+    !folder && authorSummary(period, since, by),
+    by ? changesBy(selector) : changesSince(files, since),
   ];
 }
 
 /** @param {SharedFile[]} files */
-export const changesPage = files => [pathHeading('', 'What changed'), changes(files)];
+export const changesPage = files => [pathHeading('', 'What changed'), outcome('file'), changes(files)];
 
 /** The files of the latest deletion, the newest first.
  * @param {SharedFile[]} deleted */

@@ -14,6 +14,7 @@ import { author, clock, failure, href, more, text, time, withCode } from './part
 import { binaryFile, isBinary } from './picture.js';
 import { seenPath } from './seen.js';
 import { read, update } from './store.js';
+import { takeBackButton, takeBackForm } from './take_back.js';
 import { caseOfFile } from './workspace.js';
 
 const FIRST_VIEW = { lines: 1000, versions: 10, conflict: 0 };
@@ -151,13 +152,16 @@ function versions({ file, deleted, untracked, conflicts }) {
     return [h('a.link', { href: href({ file, at: change.time }) }, 'View'), restoreButton(file, change.time)];
   }
 
+  /** @param {FileChange} change @param {number} index */
+  function card(change, index) {
+    const selector = withArguments([file], ['--since', change.time, '--until', change.time]).map(String);
+    const takeBack = !untracked && takeBackButton('Take this back…', selector);
+    return changeCard(change, null, [tools(change, index), takeBack], takeBackForm(selector));
+  }
+
   return [
     failure(error),
-    h(
-      'ol.changes',
-      {},
-      newestFirst(data?.changes ?? []).map((change, index) => changeCard(change, null, tools(change, index))),
-    ),
+    h('ol.changes', {}, newestFirst(data?.changes ?? []).map(card)),
     data?.more && more('Earlier', () => update(state, { versions: state.versions * 2 })),
   ];
 }

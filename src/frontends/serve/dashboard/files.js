@@ -7,12 +7,14 @@ import { changesPage, folderPage, showFewerChanges } from './file_changes.js';
 import { filePage, resetFilePage } from './file_page.js';
 import { fileTree, reveal } from './file_tree.js';
 import { count, failure, href, phone, section } from './parts.js';
+import { forgetTakeBack } from './take_back.js';
 import { sharedFiles } from './workspace.js';
 
 const chosenPath = () => parameter('file') ?? parameter('folder');
 
 export function enterFiles() {
   forget('file');
+  forgetTakeBack();
   resetFilePage();
   showFewerChanges();
   reveal(chosenPath() ?? '');

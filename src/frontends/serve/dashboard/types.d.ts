@@ -176,12 +176,29 @@ interface FileChange {
   file: string;
   change: string;
   time: string;
-  authors: Origin[];
+  authors?: Origin[];
   added: number;
   removed: number;
   diff: string;
   cut?: boolean;
   concurrent?: boolean;
+}
+interface AuthorSummary extends ChangeSize {
+  by: string;
+  author: string;
+  replica: string;
+  tasks: number;
+}
+/** What `revert --since` does. */
+interface TakenBack {
+  changed: boolean;
+  files: (FileChange & { overlaps: number; later_lines?: string[]; presumed: boolean })[];
+  tasks: { task: string; title: string; change: string; why?: string }[];
+  facts: { entity: string; attribute: string; change: string }[];
+  queue_lines: number;
+  irreversible: Record<string, number>;
+  machines: { replica: string; heard: string | null }[];
+  undo_command?: string;
 }
 interface Entry extends Origin {
   id: string;
@@ -474,7 +491,7 @@ interface Reads {
   history: { events: Change[]; more: boolean };
   'track --shared': { files: SharedFile[] };
   'log --patch': { changes: FileChange[]; more: boolean };
-  'diff --since': { changes: FileChange[] };
+  'diff --since': { changes: FileChange[]; authors?: AuthorSummary[] };
   blame: { lines: Line[]; more: boolean };
 }
 

@@ -28,7 +28,7 @@ shell_hook() { # shell_hook NAME SESSION [CALL [MEMBERS]]
 # The command that asks records the change, as the service would.
 author_is() { # author_is NAME FILE [OPTION...]
     try 0 log --json "${@:2}"
-    json --arg name "$1" '.data.entries[-1] | (.author // .agent) == $name'
+    same "$(jq -r '.data.entries[-1] | .author // .agent' <<<"$output")" "$1"
 }
 
 @test "the service names the agent whose command still runs" {

@@ -1,0 +1,21 @@
+// Who has changed how much since a time. Each author's link filters the page of changes.
+
+import { h } from './dom.js';
+import { author, changeSize, count, failure, href } from './parts.js';
+import { readSlowly } from './slow_reads.js';
+import { status } from './workspace.js';
+
+/** @param {string} period @param {string} since @param {string | undefined} chosen */
+export function authorSummary(period, since, chosen) {
+  /** @param {AuthorSummary} one */
+  function row(one) {
+    const name = author({ ...one, agent: one.author });
+    const link = h('a.link', { href: href({ changes: period, by: one.by }) }, name);
+    const sizes = [changeSize(one), one.tasks > 0 && count(one.tasks, 'task')].filter(Boolean);
+    return h('li', {}, one.by === chosen ? h('b', {}, name) : link, `: ${sizes.join(', ')}`);
+  }
+
+  const { data, error } = readSlowly('diff --since', [since, '--stat'], `authors ${since}`, status().data?.records);
+  const everyone = chosen && h('li', {}, h('a.link', { href: href({ changes: period }) }, 'Show all authors'));
+  return failure(error) ?? h('ul.authors', { 'aria-label': 'Authors' }, data?.authors?.map(row), everyone);
+}
