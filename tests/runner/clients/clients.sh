@@ -60,4 +60,4 @@ etcd=$("$here/../../../scripts/debian-tool.sh" etcd)
 cd "$here"
 isolated env CLIENTS="$dir/bin" STRATA="$strata" STRATA_ETCD="$etcd" python3 -B -m unittest -v "$@" real_clients.py \
     real_runs.py real_denials.py real_confined.py real_transcripts.py real_plans.py real_listed_tools.py real_together.py real_opencode2.py real_openclaw.py \
-    real_turns.py real_memory.py real_homes.py real_saves.py real_cron.py real_dashboard.py
+    real_turns.py real_memory.py real_homes.py real_saves.py real_cron.py real_dashboard.py real_undo.py
