@@ -40,6 +40,7 @@ async function takeBackOneChange(w) {
   await page.evaluate(() => (location.hash = 'file=memory/ports.md&show=history'));
   await sees('.change:first-child', 'Oban');
   await click('.change:nth-child(2) button', 'Take this back');
+  await sees('.attention', 'Dry run');
   await press('Take back');
   await sees('.outcome', 'Done');
   assert.equal(w.text('memory/ports.md'), '# Ports\n\n- Lerwick closes at 22:00.\n- Oban is open.\n');

@@ -1,7 +1,7 @@
 // Who has changed how much since a time. Each author's link filters the page of changes.
 
 import { h } from './dom.js';
-import { author, changeSize, count, failure, href } from './parts.js';
+import { changeSize, count, failure, href, text } from './parts.js';
 import { readSlowly } from './slow_reads.js';
 import { status } from './workspace.js';
 
@@ -9,7 +9,7 @@ import { status } from './workspace.js';
 export function authorSummary(period, since, chosen) {
   /** @param {AuthorSummary} one */
   function row(one) {
-    const name = author({ ...one, agent: one.author });
+    const name = [text(one.author), ' on ', text(one.replica)];
     const link = h('a.link', { href: href({ changes: period, by: one.by }) }, name);
     const sizes = [changeSize(one), one.tasks > 0 && count(one.tasks, 'task')].filter(Boolean);
     return h('li', {}, one.by === chosen ? h('b', {}, name) : link, `: ${sizes.join(', ')}`);

@@ -7,7 +7,7 @@ import { failure } from './parts.js';
 import { pick } from './seen.js';
 import { readSlowly } from './slow_reads.js';
 import { update } from './store.js';
-import { leavesSome, planRows } from './take_back_plan.js';
+import { leavesSome, planRows, takesSome } from './take_back_plan.js';
 import { status } from './workspace.js';
 
 /** The selector whose dry run is shown. */
@@ -44,8 +44,8 @@ export function takeBackForm(selector) {
   return h(
     'div.attention',
     {},
-    h('b', {}, data.changed ? 'Dry run: nothing has changed yet.' : 'There is nothing to take back.'),
+    h('b', {}, takesSome(data) ? 'Dry run: nothing has changed yet.' : 'There is nothing to take back.'),
     h('ul', {}, planRows(data)),
-    data.changed && button('Take back', action),
+    takesSome(data) && button('Take back', action),
   );
 }

@@ -7,6 +7,10 @@ import { block, count, text, time } from './parts.js';
 const irreversible = plan => Object.entries(plan.irreversible).filter(([, number]) => number > 0);
 
 /** @param {TakenBack} plan */
+export const takesSome = ({ files, tasks, facts, queue_lines }) =>
+  queue_lines > 0 || [...files, ...tasks, ...facts].some(one => !['kept', 'dropped'].includes(one.change));
+
+/** @param {TakenBack} plan */
 export const leavesSome = plan =>
   plan.files.some(one => one.overlaps > 0 || one.change === 'dropped') ||
   plan.tasks.some(one => one.why) ||
