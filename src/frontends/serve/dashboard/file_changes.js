@@ -114,11 +114,12 @@ function changesBy(selector) {
   const { data, error } = readDryRun(selector);
   if (!data) return failure(error);
 
-  const shown = data.files.slice(0, state.pages * PAGE_FILES);
+  const files = /** @type {TakenBack} */ (data).files.filter(one => one.diff);
+  const shown = files.slice(0, state.pages * PAGE_FILES);
   return [
     takeBackForm(selector) ?? h('p.authors', {}, takeBackButton('Take these back…', selector)),
     h('ol.changes', {}, shown.map(fileCard)),
-    moreFiles(data.files.length - shown.length),
+    moreFiles(files.length - shown.length),
   ];
 }
 

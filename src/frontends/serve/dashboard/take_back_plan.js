@@ -27,7 +27,7 @@ const fileRow = ({ file, change, overlaps, later_lines = [], presumed }) =>
     change === 'dropped' ? 'kept, because its versions are dropped' : change,
     presumed && h('span.you', {}, '; its author is only presumed'),
     overlaps > 0 && `; keeps ${count(overlaps, 'later change')} of others`,
-    later_lines.length > 0 && block(later_lines.join('\n')),
+    later_lines.length > 0 && h('div.soft', {}, block(later_lines.join('\n'))),
   );
 
 /** @param {TakenBack} plan */
