@@ -40,6 +40,7 @@ struct weave {
     struct st_map last_cut; /* by text */
     size_t step;            /* the number of the state that is being added */
     bool is_selected;       /* that state */
+    struct st_str before, after;
     struct st_buf *overlaps;
 };
 
@@ -102,27 +103,40 @@ static bool brings_lines_back(const struct weave *w, struct st_str added)
     return back_count > count / 2;
 }
 
-/* A line that somebody has moved is still the same one. And one that is back already must not return again. */
-static void find_equal_line(struct weave *w, size_t index, bool may_be_back)
+static bool is_repeated(struct st_str text, struct st_str line)
+{
+    size_t count = 0;
+    while (text.n > 0 && count < 2)
+        count += st_str_equal(take_line(&text), line);
+    return count > 1;
+}
+
+/* A line that somebody has moved is still the same one. And one that is back already must not return again.
+ * A repeated line may be equal by chance, so it moves only with the line above it. Returns whether it is the same. */
+static bool find_equal_line(struct weave *w, size_t index, bool may_be_back, bool follows_equal)
 {
     struct woven_line *line = &w->lines[index];
     size_t *last = st_map_at(&w->last_cut, 0, line->text);
     struct woven_line *cut = &w->lines[*last];
     bool is_moved = cut->cut_in == w->step && !is_blank(line->text);
     if (!is_moved && !(may_be_back && cut->fate == CUT_BY_SELECTED))
-        return;
+        return false;
+    bool needs_proof = is_moved && !follows_equal && !w->is_selected;
+    if (needs_proof && (is_repeated(w->before, line->text) || is_repeated(w->after, line->text)))
+        return false;
 
     cut->successor = index;
     line->predecessor = w->is_selected ? *last : cut->predecessor;
     *last = cut->equal;
     if (w->is_selected)
-        return;
+        return true;
 
     if (line->predecessor != 0 && &w->lines[w->lines[line->predecessor].successor] == cut)
         w->lines[line->predecessor].successor = index;
     line->origin = is_moved ? cut->origin : FROM_OTHER;
     cut->origin = FROM_START;
     cut->fate = GONE;
+    return true;
 }
 
 /* Links the lines from `first_new` on to those behind `start` that they reword. */
@@ -177,14 +191,14 @@ static size_t find_place(const struct weave *w, size_t start, size_t end, struct
 static void add_lines(struct weave *w, size_t start, size_t end, struct st_str added)
 {
     size_t first_new = w->count;
-    bool may_be_back = brings_lines_back(w, added);
+    bool may_be_back = brings_lines_back(w, added), is_equal = false;
     for (size_t place = find_place(w, start, end, added); added.n > 0; place = w->count++) {
         w->lines[w->count] =
             (struct woven_line){.text = take_line(&added),
                                 .origin = w->is_selected ? FROM_SELECTED : FROM_OTHER,
                                 .next = w->lines[place].next};
         w->lines[place].next = w->count;
-        find_equal_line(w, w->count, may_be_back);
+        is_equal = find_equal_line(w, w->count, may_be_back, is_equal);
     }
     if (w->count > first_new)
         find_rewordings(w, start, end, first_new);
@@ -216,6 +230,8 @@ static bool add_state(struct weave *w, struct st_str before, struct st_file_stat
 
     w->step++;
     w->is_selected = state.is_selected;
+    w->before = before;
+    w->after = state.text;
     size_t kept_count = 0;
     for (size_t i = 0, at = next_shown(w, 0); at != 0; i++, at = next_shown(w, at))
         if (match[i] == ST_NO_LINE)
