@@ -12,12 +12,15 @@
 #include "api/files/removals/removal_review.h"
 #include "api/files/rules/candidates.h"
 #include "api/files/update/locking.h"
+#include "api/files/views/views.h"
 #include "api/internal/saved_outcomes.h"
 #include "api/tasks/tasks.h"
+#include "engine/entries/entries.h"
 #include "engine/eventual/tracked_text_presence.h"
 #include "engine/markdown/queue_layout.h"
 
 #include <ctype.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -28,6 +31,8 @@ struct target {
     const char *entity, *attribute, *member; /* "": the whole entity, or the whole attribute */
     uint64_t first_ms, last_ms;              /* of the selected writes; 0: there are none */
     uint64_t other_ms;                       /* the latest write of anybody else */
+    uint64_t replica;                        /* of the first selected write */
+    const char *heading_position; /* of a queue's heading that such a write has removed */
 
     /* Of a whole task. */
     bool is_added;
@@ -79,12 +84,19 @@ static struct st_str key_of(struct undo *u, const char *entity, const char *attr
     return st_str_of(keep(u, st_buf_text(&key)));
 }
 
+static struct target *any_target(struct undo *u, const char *entity, const char *attribute,
+                                 const char *member)
+{
+    size_t number = st_map_get(&u->map, OF_TARGET, key_of(u, entity, attribute, member));
+    return number != 0 ? &u->targets[number - 1] : NULL;
+}
+
 /* NULL: no selected change has written it. */
 static struct target *find_target(struct undo *u, const char *entity, const char *attribute,
                                   const char *member)
 {
-    size_t number = st_map_get(&u->map, OF_TARGET, key_of(u, entity, attribute, member));
-    return number != 0 && u->targets[number - 1].first_ms != 0 ? &u->targets[number - 1] : NULL;
+    struct target *t = any_target(u, entity, attribute, member);
+    return t != NULL && t->first_ms != 0 ? t : NULL;
 }
 
 static bool is_whole(const struct target *t, enum st_entity_kind kind)
@@ -128,7 +140,7 @@ static int find_places(struct undo *u)
 
         char layout[ST_LAYOUT_NAME_SIZE];
         st_layout_name(e->path, e->view.subject, layout);
-        *st_map_at(&u->map, OF_LAYOUT, st_str_of(keep(u, layout))) = true;
+        *st_map_at(&u->map, OF_LAYOUT, st_str_of(keep(u, layout))) = (size_t)(e - files->list) + 1;
         *st_map_at(&u->map, OF_CHANNEL, st_str_of(keep(u, e->view.subject))) = true;
         u->request->has_queue = true;
     }
@@ -137,26 +149,33 @@ static int find_places(struct undo *u)
 
 /* --- the targets ------------------------------------------------------------------------------ */
 
-static void note_write(struct undo *u, struct target wanted, const strata_event *e,
-                       bool is_selected)
+struct seen_write {
+    const strata_event *event;
+    uint64_t replica;
+    bool is_selected;
+};
+
+static void note_write(struct undo *u, struct seen_write w, const char *entity,
+                       const char *attribute, const char *member)
 {
-    size_t *number =
-        st_map_at(&u->map, OF_TARGET, key_of(u, wanted.entity, wanted.attribute, wanted.member));
-    u->failed |= !st_grow(&u->targets, &u->cap, u->count + 1, sizeof wanted);
+    size_t *number = st_map_at(&u->map, OF_TARGET, key_of(u, entity, attribute, member));
+    u->failed |= !st_grow(&u->targets, &u->cap, u->count + 1, sizeof *u->targets);
     if (u->failed)
         return;
     if (*number == 0) {
-        u->targets[u->count] = (struct target){keep(u, wanted.entity), keep(u, wanted.attribute),
-                                               .member = keep(u, wanted.member)};
+        u->targets[u->count] =
+            (struct target){keep(u, entity), keep(u, attribute), .member = keep(u, member)};
         *number = ++u->count;
     }
 
     struct target *t = &u->targets[*number - 1];
-    uint64_t *latest_ms = is_selected ? &t->last_ms : &t->other_ms;
-    *latest_ms = MAX(*latest_ms, e->time_ms);
-    if (is_selected && (t->first_ms == 0 || e->time_ms < t->first_ms))
-        t->first_ms = e->time_ms;
-    t->is_added |= is_selected && e->first && strcmp(e->attribute, "title") == 0;
+    uint64_t *latest_ms = w.is_selected ? &t->last_ms : &t->other_ms;
+    *latest_ms = MAX(*latest_ms, w.event->time_ms);
+    if (w.is_selected && (t->first_ms == 0 || w.event->time_ms < t->first_ms)) {
+        t->first_ms = w.event->time_ms;
+        t->replica = w.replica;
+    }
+    t->is_added |= w.is_selected && w.event->first && strcmp(w.event->attribute, "title") == 0;
 }
 
 static bool belongs_to_state(const char *attribute)
@@ -164,28 +183,35 @@ static bool belongs_to_state(const char *attribute)
     return st_text_lists(ST_STR("state result reason"), ' ', st_str_of(attribute));
 }
 
-/* The file had those tasks and lines before Strata adopted it as a queue, so they are no changes. */
-static void forget_adoption(struct undo *u)
+/* The file had those tasks and lines before this replica adopted it as a queue, so they are no changes. */
+static void forget_adoption(struct undo *u, uint64_t replica)
 {
-    for (struct target *t = u->targets; t < u->targets + u->count; t++)
-        if (t->entity[0] == '#' || strcmp(t->entity, ST_LAYOUT_ENTITY) == 0)
-            *t = (struct target){t->entity, t->attribute, .member = t->member};
+    for (struct target *t = u->targets; t < u->targets + u->count; t++) {
+        bool is_of_queue = t->entity[0] == '#' || strcmp(t->entity, ST_LAYOUT_ENTITY) == 0;
+        if (is_of_queue && t->replica == replica)
+            *t = (struct target){t->entity, t->attribute, t->member, .other_ms = t->other_ms};
+    }
 }
 
-static void note_layout(struct undo *u, const strata_event *e, bool is_selected)
+static void note_layout(struct undo *u, struct seen_write w)
 {
+    const strata_event *e = w.event;
     struct st_str name = st_str_of(e->attribute), member = st_str_of(e->value);
     if (st_map_get(&u->map, OF_LAYOUT, st_take_until(&name, ' ')) == 0)
         return;
-    note_write(u, (struct target){e->entity, e->attribute, .member = ""}, e, is_selected);
+    note_write(u, w, e->entity, e->attribute, "");
+
+    (void)st_take_until(&member, ' ');
+    struct st_str owner = st_take_until(&member, ' ');
+    struct target *line = find_target(u, e->entity, e->attribute, "");
+    if (line != NULL && w.is_selected && e->kind == STRATA_REMOVE && st_heading_level(member) > 0)
+        line->heading_position = keep(u, e->value);
 
     /* A note would go with its task. So whoever writes one has changed that task. */
     char task[ST_NUMBERED_SIZE + 2];
-    (void)st_take_until(&member, ' ');
-    struct st_str owner = st_take_until(&member, ' ');
     snprintf(task, sizeof task, "#%.*s", (int)owner.n - 1, owner.p + 1);
-    if (!is_selected && owner.n > 1 && tolower((unsigned char)owner.p[0]) == ST_LAYOUT_NOTE)
-        note_write(u, (struct target){task, "", .member = ""}, e, false);
+    if (!w.is_selected && owner.n > 1 && tolower((unsigned char)owner.p[0]) == ST_LAYOUT_NOTE)
+        note_write(u, w, task, "", "");
 }
 
 static int note_event(void *arg, const strata_event *e)
@@ -193,30 +219,31 @@ static int note_event(void *arg, const strata_event *e)
     struct undo *u = arg;
     struct st_change_origin origin = st_change_origin(e->agent, e->replica, e->id, e->time_ms);
     strcpy(origin.writer, st_event_presumed_writer(e));
-    bool is_selected = st_take_back_selects(u->request, &u->users, &origin);
+    struct seen_write w = {e, origin.replica_id,
+                           st_take_back_selects(u->request, &u->users, &origin)};
 
     struct st_str entity = st_str_of(e->entity);
     enum st_entity_kind kind = st_entity_kind(entity);
     bool is_file = kind == ST_ENTITY_DOCUMENT && !st_entity_is_file_data(e->entity);
     bool is_write = e->kind >= STRATA_SET && e->kind <= STRATA_REMOVE && !e->repeats;
     bool is_of_task = is_write && kind == ST_ENTITY_NUMBERED;
-    bool is_field = is_of_task && (belongs_to_state(e->attribute) ||
-                                   st_task_field_has(st_str_of(e->attribute),
-                                                     STRATA_FIELD_ON_UPDATE | STRATA_FIELD_LIST));
-    bool is_report = is_of_task && e->kind == STRATA_SET && strcmp(e->attribute, "reported") == 0;
+    bool is_editable =
+        st_task_field_has(st_str_of(e->attribute), STRATA_FIELD_ON_UPDATE | STRATA_FIELD_LIST);
+    bool is_report = e->kind == STRATA_SET && strcmp(e->attribute, "reported") == 0;
+    bool is_field = is_of_task && (is_editable || is_report || belongs_to_state(e->attribute));
+    bool is_comment = is_of_task && strcmp(e->attribute, "comment") == 0;
     bool is_fact = is_write && kind == ST_ENTITY_FACT && st_own_entity(entity) == NULL;
+    bool is_mode = is_file && strcmp(e->attribute, ST_DOCUMENT_MODE) == 0;
 
-    if (is_file || is_field || is_report || (is_of_task && strcmp(e->attribute, "comment") == 0))
-        note_write(u, (struct target){e->entity, "", .member = ""}, e, is_selected);
-    if (is_field || is_report || (is_fact && u->covers_all))
-        note_write(u,
-                   (struct target){e->entity, e->attribute,
-                                   .member = e->kind >= STRATA_ADD ? e->value : ""},
-                   e, is_selected);
+    if ((is_file && !is_mode) || is_field || is_comment)
+        note_write(u, w, e->entity, "", "");
+    if (is_field || is_mode || (is_fact && u->covers_all))
+        note_write(u, w, e->entity, e->attribute, e->kind >= STRATA_ADD ? e->value : "");
     if (is_write && strcmp(e->entity, ST_LAYOUT_ENTITY) == 0)
-        note_layout(u, e, is_selected);
-    if (is_file && is_selected && e->kind == STRATA_ADD && strcmp(e->value, ST_PRESENCE_VIEW) == 0)
-        forget_adoption(u);
+        note_layout(u, w);
+    if (is_file && w.is_selected && e->kind == STRATA_ADD &&
+        strcmp(e->value, ST_PRESENCE_VIEW) == 0)
+        forget_adoption(u, w.replica);
     return u->failed ? STRATA_NO_MEMORY : STRATA_OK;
 }
 
@@ -470,9 +497,72 @@ static bool is_place_of_kept_task(struct undo *u, const char *attribute)
     return task != NULL && task->state == NULL && task->why != NULL;
 }
 
+/* A member begins with its position, so it sorts as that does. */
+static bool has_returning_heading(const struct undo *u, struct st_str low, struct st_str high)
+{
+    for (const struct target *t = u->targets; t < u->targets + u->count; t++) {
+        struct st_str position = st_str_of(t->heading_position);
+        if (st_str_compare(low, position) < 0 && st_str_compare(position, high) < 0)
+            return true;
+    }
+    return false;
+}
+
+/* A heading stays above the line of another, with the blank lines around it, unless an earlier one returns there. */
+static void keep_headings(struct undo *u, const struct st_layout_lines *lines)
+{
+    unsigned depth = 0; /* only a heading of a lower level is above that line */
+    struct st_str below = ST_STR("");
+    for (size_t i = lines->count; i-- > 0;) {
+        const struct st_layout_line *line = &lines->list[i];
+        unsigned level = line->kind == ST_LAYOUT_PROSE ? st_heading_level(line->text) : 0;
+        const struct target *t = any_target(u, ST_LAYOUT_ENTITY, line->attribute.p, "");
+        bool is_of_other = t != NULL && t->other_ms >= MAX(t->last_ms, u->request->since_ms);
+        bool is_frame = level > 0 && level < depth;
+        if (is_frame)
+            depth = level;
+        if (is_of_other && !st_layout_is_blank(line)) {
+            depth = MAX(depth, level > 0 ? level : UINT_MAX);
+            below = line->position;
+        }
+
+        size_t above = i > 0 ? i - 1 : 0;
+        if (!is_frame || has_returning_heading(u, lines->list[above].position, below))
+            continue;
+        for (size_t k = above; k <= i + 1; k++) {
+            struct target *kept = find_target(u, ST_LAYOUT_ENTITY, lines->list[k].attribute.p, "");
+            if (kept != NULL && (k == i || st_layout_is_blank(&lines->list[k])))
+                kept->first_ms = 0;
+        }
+    }
+}
+
+static int keep_frames(struct undo *u, const struct st_file_entry *queue)
+{
+    int code = st_lib_begin(u->s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_view_source source = st_view_source(u->s, queue->view.subject);
+    struct st_view_call call = st_view_call_begin(&source, NULL);
+    ST_AUTO(st_layout_release) struct st_queue_layout layout;
+    st_layout_load(&call, queue->path, 0, &layout);
+    keep_headings(u, &layout.lines);
+    return st_lib_end_with(u->s, st_view_call_end(&call));
+}
+
+/* If the author has also saved the file, the bit belongs to that text, which may be its first. */
+static bool is_lone_mode(struct undo *u, const struct target *t, const char *path)
+{
+    bool is_covered = !u->request->only_queues && is_in_places(u, path);
+    return is_covered && st_files_entry(u->s, path) != NULL &&
+           find_target(u, t->entity, "", "") == NULL;
+}
+
 static int take_back_value(struct undo *u, const struct target *t)
 {
-    if (st_entity_kind(st_str_of(t->entity)) == ST_ENTITY_NUMBERED)
+    enum st_entity_kind kind = st_entity_kind(st_str_of(t->entity));
+    if (kind == ST_ENTITY_NUMBERED)
         return take_back_field(u, t);
 
     bool is_layout = strcmp(t->entity, ST_LAYOUT_ENTITY) == 0;
@@ -481,6 +571,12 @@ static int take_back_value(struct undo *u, const struct target *t)
 
     struct st_taken_item item = {is_layout ? ST_TAKEN_QUEUE_LINE : ST_TAKEN_FACT, t->entity,
                                  .detail = t->attribute};
+    if (kind == ST_ENTITY_DOCUMENT)
+        item =
+            (struct st_taken_item){ST_TAKEN_FILE, .name = t->entity + strlen(ST_DOCUMENT_PREFIX)};
+    if (kind == ST_ENTITY_DOCUMENT && !is_lone_mode(u, t, item.name))
+        return STRATA_OK;
+
     int code = take_back_attribute(u, t, &item);
     bool is_news = item.change != NULL || (item.why != NULL && !is_layout);
     return code == STRATA_OK && is_news ? u->request->visit(u->request->arg, &item) : code;
@@ -495,6 +591,9 @@ static int take_back_values(struct undo *u)
             code = plan_task(u, t);
     if (code == STRATA_OK)
         code = keep_needed_tasks(u);
+    for (size_t i = 0; code == STRATA_OK && i < u->map.count; i++)
+        if (u->map.list[i].scope == OF_LAYOUT)
+            code = keep_frames(u, &u->s->files->registry.list[u->map.list[i].value - 1]);
     for (struct target *t = u->targets; code == STRATA_OK && t < end; t++)
         if (t->attribute[0] != '\0' && t->first_ms != 0)
             code = take_back_value(u, t);
@@ -515,7 +614,7 @@ static int add_changed_file(void *arg, const struct st_shared_file *file)
     snprintf(entity, sizeof entity, ST_DOCUMENT_PREFIX "%s", file->path);
     strata_event change = {.time_ms = file->changed_ms, .attribute = ""};
     if (file->changed_ms >= u->request->since_ms)
-        note_write(u, (struct target){entity, "", .member = ""}, &change, true);
+        note_write(u, (struct seen_write){&change, .is_selected = true}, entity, "", "");
     return u->failed ? STRATA_NO_MEMORY : STRATA_OK;
 }
 

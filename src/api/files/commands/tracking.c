@@ -184,7 +184,7 @@ static int apply_scope(strata *s, struct st_file_entry *e, const struct st_path_
     }
 
     if (e->kind == ST_ENTRY_VIEW)
-        return shares_names(scope) ? st_document_announce_view(s, e->path, true) : STRATA_OK;
+        return shares_names(scope) ? st_document_announce_view(s, e->path, true, false) : STRATA_OK;
 
     if (scope != ST_SCOPE_NONE)
         e->file.is_named = e->file.holds_edits = false;
@@ -241,9 +241,12 @@ int st_tracked_yield_to_view(strata *s, const char *path)
     enum st_scope scope;
     if (e != NULL && e->kind == ST_ENTRY_FILE && shares_names(e->scope))
         e->is_dropped = true;
+
+    /* The announcement ends the records of a joiner's first text, which `revert --by` must leave. */
+    bool has_joined = s->files->recorded && st_path_is_shared_view(s, path);
     int code = scope_of(s, path, &scope);
-    if (code == STRATA_OK && shares_names(scope))
-        code = st_document_announce_view(s, path, true);
+    if (code == STRATA_OK && (shares_names(scope) || has_joined))
+        code = st_document_announce_view(s, path, true, has_joined);
     return st_lib_after_write(s, code, "the view is added",
                               "other replicas are not told; remove it, and add it again");
 }
@@ -257,7 +260,7 @@ int st_tracked_follow_view(strata *s, const char *path)
     if (code == STRATA_OK && !shares_names(scope))
         return STRATA_OK;
     if (code == STRATA_OK)
-        code = st_document_announce_view(s, path, false);
+        code = st_document_announce_view(s, path, false, false);
     if (code == STRATA_OK)
         code = apply_rules(s, "");
     return st_lib_after_write(s, code, "the view is removed",

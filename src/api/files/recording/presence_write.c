@@ -95,11 +95,11 @@ int st_document_keep(strata *s, struct st_file_entry *e, bool *changed)
     return st_tracked_write(&t);
 }
 
-int st_document_announce_view(strata *s, const char *path, bool is_view)
+int st_document_announce_view(strata *s, const char *path, bool is_view, bool repeats)
 {
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
     int code = st_tracked_look(&t);
-    if (code != STRATA_OK || t.presence.is_view == is_view)
+    if (code != STRATA_OK || (t.presence.is_view == is_view && !repeats))
         return code;
 
     struct st_op op = {.kind = is_view ? ST_OP_ADD : ST_OP_REMOVE,

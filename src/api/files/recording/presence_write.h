@@ -26,7 +26,8 @@ void st_tracked_request_text(struct st_tracked *t);
 [[nodiscard]] int st_tracked_delete(struct st_tracked *t);
 /* The same for a deletion of the text after so many edits. */
 [[nodiscard]] int st_tracked_delete_version(struct st_tracked *t, uint64_t edits);
-/* Tells the replicas that share this path as a plain file. */
-[[nodiscard]] int st_document_announce_view(strata *s, const char *path, bool is_view);
+/* Tells the replicas that share this path as a plain file. `repeats`: also if they know. */
+[[nodiscard]] int st_document_announce_view(strata *s, const char *path, bool is_view,
+                                            bool repeats);
 
 #endif

@@ -212,3 +212,54 @@ alone() { # a workspace without a remote, whose folder is tracked
     try 0 -C a revert --by bob --since 1h --json
     json '.data | .tasks[0].why == "landed" and .irreversible.landed == 1 and .changed == false'
 }
+
+@test "the tasks and lines that a joining machine has brought in its queue stay" {
+    put a/QUEUE.md '# Queue' '' '- [ ] feeds'
+    put b/QUEUE.md '# Queue' '' '- [ ] photos' '' 'Ask first.'
+    create
+    sed -i '/feeds/s/\[ \]/[x]/' a/QUEUE.md
+    syncs a
+    join
+    cp b/QUEUE.md queue
+    echo '- [ ] wipe' >>b/QUEUE.md
+    syncs b a
+
+    try 0 -C a revert --by b --since 1h --json
+    json '.data.tasks | map(.title) == ["wipe"]'
+    diff -I strata:queue queue a/QUEUE.md
+    try 0 -C a revert --since 1h --dry-run --json
+    json '.data.tasks | map(.title) == ["feeds"]'
+}
+
+@test "a heading of the queue stays above the task of another, unless it replaced one" {
+    put a/QUEUE.md '# Queue' '' '## Home' '- [ ] feeds'
+    create
+    join
+    sed -i 's/Home/Junk/; $a \\n## Empty\n- [ ] wipe\n\n## Garden\n### Beds\n- [ ] burn' b/QUEUE.md
+    syncs b a
+    sed -i -e '/feeds/a - [ ] rent' -e '/burn/a - [ ] water' a/QUEUE.md
+
+    try 0 -C a revert --by b --since 1h
+    same "$(grep -v strata:queue a/QUEUE.md | sed 's/.*\] //' | paste -sd'|')" '# Queue||## Home|feeds|rent||## Garden|### Beds|water'
+    try 0 -C a revert --by b --since 1h --json
+    json '.data.changed == false'
+}
+
+@test "a change of only the executable bit is taken back" {
+    put a/skills/x/on.sh 'true'
+    put a/skills/x/off.sh 'false'
+    put a/skills/x/SKILL.md 'Run.'
+    chmod +x a/skills/x/on.sh
+    create
+    join
+    chmod -x b/skills/x/on.sh
+    chmod +x b/skills/x/off.sh
+    syncs b a
+
+    try 0 -C a revert --by b --since 1h --json
+    same "$(files_of files)" 'skills/x/off.sh skills/x/on.sh'
+    [ -x a/skills/x/on.sh ]
+    [ ! -x a/skills/x/off.sh ]
+    try 0 -C a revert --by b --since 1h --json
+    json '.data.files == []'
+}
