@@ -10,6 +10,7 @@ subdir('files')
 subdir('replicas')
 subdir('storage')
 subdir('cluster')
+subdir('taking_back')
 subdir('grants')
 
 library_sources += files(
@@ -42,5 +43,4 @@ library_sources += files(
   'sync_remote.c',
   'sync_report.c',
   'sync_service.c',
-  'taking_back.c',
 )

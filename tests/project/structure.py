@@ -18,7 +18,7 @@ PARTS = {
     "api": """commits internal handle facts coordination tasks landing recurring imports
         files/list files/versions files/disk files/recording files/clients files/decision files/git files/rules
         files/saves files/removals files/views files/update files/conflicts files/dropping files/commands
-        replicas storage cluster . grants""",
+        replicas storage cluster taking_back . grants""",
     "actions": """output import_export audit pending output/summaries machine
         dispatch facts agents coordination tasks operator . remote""",
     "runner": "clients host worktrees merge_queue scheduler planner",

@@ -1,0 +1,1 @@
+library_sources += files('taking_back.c', 'targets.c', 'tasks.c')
