@@ -26,7 +26,7 @@ static void undo_release(struct st_taking *u)
     st_arena_reset(&u->arena);
 }
 
-int st_target_read(struct st_taking *u, const struct st_target *t, strata_attribute *then,
+int st_target_read(struct st_taking *u, const struct st_taken_target *t, strata_attribute *then,
                    strata_attribute *now)
 {
     uint64_t before_ms = MAX(t->first_ms - 1, st_target_is_overwritten(t) ? 0 : t->other_ms);
@@ -39,7 +39,7 @@ int st_target_read(struct st_taking *u, const struct st_target *t, strata_attrib
     return st_lib_end_with(u->s, got);
 }
 
-void st_target_collect(struct st_taking *u, const struct st_target *t, enum st_op_kind kind,
+void st_target_collect(struct st_taking *u, const struct st_taken_target *t, enum st_op_kind kind,
                        const strata_item *item)
 {
     struct st_op op = st_task_op(kind, t->entity, t->attribute,
@@ -49,7 +49,7 @@ void st_target_collect(struct st_taking *u, const struct st_target *t, enum st_o
 }
 
 /* Whether the item is a part of the target, and the other attribute lacks it. */
-static bool is_missing_in(const strata_attribute *other, const struct st_target *t,
+static bool is_missing_in(const strata_attribute *other, const struct st_taken_target *t,
                           const strata_item *item)
 {
     for (const strata_item *o = other->items; o < other->items + other->count; o++)
@@ -59,7 +59,7 @@ static bool is_missing_in(const strata_attribute *other, const struct st_target 
            (t->member[0] == '\0' || strcmp(t->member, item->value) == 0);
 }
 
-int st_take_back_attribute(struct st_taking *u, const struct st_target *t,
+int st_take_back_attribute(struct st_taking *u, const struct st_taken_target *t,
                            struct st_taken_item *out)
 {
     strata_attribute then, now;
@@ -83,20 +83,20 @@ int st_take_back_attribute(struct st_taking *u, const struct st_target *t,
     return code;
 }
 
-static const char *path_of(const struct st_target *file)
+static const char *path_of(const struct st_taken_target *file)
 {
     return file->entity + strlen(ST_DOCUMENT_PREFIX);
 }
 
 /* If the author has also saved the file, the bit belongs to that text, which may be its first. */
-static bool is_lone_mode(struct st_taking *u, const struct st_target *t)
+static bool is_lone_mode(struct st_taking *u, const struct st_taken_target *t)
 {
     bool is_covered = !u->request->only_queues && st_taking_covers(u, path_of(t));
     return is_covered && st_files_entry(u->s, path_of(t)) != NULL &&
            st_target_find(u, t->entity, "", "") == NULL;
 }
 
-static int take_back_value(struct st_taking *u, const struct st_target *t)
+static int take_back_value(struct st_taking *u, const struct st_taken_target *t)
 {
     enum st_entity_kind kind = st_entity_kind(st_str_of(t->entity));
     if (kind == ST_ENTITY_NUMBERED)
@@ -121,15 +121,15 @@ static int take_back_value(struct st_taking *u, const struct st_target *t)
 static int take_back_values(struct st_taking *u)
 {
     int code = st_targets_plan_tasks(u);
-    struct st_target *end = u->targets + u->count;
+    struct st_taken_target *end = u->targets + u->count;
     for (size_t i = 0; code == STRATA_OK && i < u->map.count; i++)
         if (u->map.list[i].scope == ST_OF_LAYOUT)
             code =
                 st_targets_keep_headings(u, &u->s->files->registry.list[u->map.list[i].value - 1]);
-    for (struct st_target *t = u->targets; code == STRATA_OK && t < end; t++)
+    for (struct st_taken_target *t = u->targets; code == STRATA_OK && t < end; t++)
         if (t->attribute[0] != '\0' && t->first_ms != 0)
             code = take_back_value(u, t);
-    for (struct st_target *t = u->targets; code == STRATA_OK && t < end; t++)
+    for (struct st_taken_target *t = u->targets; code == STRATA_OK && t < end; t++)
         if (st_target_is_whole(t, ST_ENTITY_NUMBERED))
             code = st_take_back_task(u, t);
 
@@ -148,7 +148,7 @@ static int take_back_files(struct st_taking *u)
         return code;
 
     ST_AUTO(st_path_candidates_release) struct st_path_candidates files = {0};
-    for (const struct st_target *t = u->targets; t < u->targets + u->count; t++)
+    for (const struct st_taken_target *t = u->targets; t < u->targets + u->count; t++)
         if (st_target_is_whole(t, ST_ENTITY_DOCUMENT) && st_taking_covers(u, path_of(t)))
             st_path_candidates_add(&files,
                                    (struct st_path_candidate){path_of(t), .is_received = true});

@@ -28,21 +28,21 @@ static struct st_str key_of(struct st_taking *u, const char *entity, const char 
     return st_str_of(st_taking_keep(u, st_buf_text(&key)));
 }
 
-struct st_target *st_target_of_anybody(struct st_taking *u, const char *entity,
-                                       const char *attribute, const char *member)
+struct st_taken_target *st_target_of_anybody(struct st_taking *u, const char *entity,
+                                             const char *attribute, const char *member)
 {
     size_t number = st_map_get(&u->map, ST_OF_TARGET, key_of(u, entity, attribute, member));
     return number != 0 ? &u->targets[number - 1] : NULL;
 }
 
-struct st_target *st_target_find(struct st_taking *u, const char *entity, const char *attribute,
-                                 const char *member)
+struct st_taken_target *st_target_find(struct st_taking *u, const char *entity,
+                                       const char *attribute, const char *member)
 {
-    struct st_target *t = st_target_of_anybody(u, entity, attribute, member);
+    struct st_taken_target *t = st_target_of_anybody(u, entity, attribute, member);
     return t != NULL && t->first_ms != 0 ? t : NULL;
 }
 
-bool st_target_is_whole(const struct st_target *t, enum st_entity_kind kind)
+bool st_target_is_whole(const struct st_taken_target *t, enum st_entity_kind kind)
 {
     return t->first_ms != 0 && t->attribute[0] == '\0' &&
            st_entity_kind(st_str_of(t->entity)) == kind;
@@ -105,12 +105,12 @@ static void note_write(struct st_taking *u, struct seen_write w, const char *ent
         return;
     if (*number == 0) {
         u->targets[u->count] =
-            (struct st_target){st_taking_keep(u, entity), st_taking_keep(u, attribute),
-                               .member = st_taking_keep(u, member)};
+            (struct st_taken_target){st_taking_keep(u, entity), st_taking_keep(u, attribute),
+                                     .member = st_taking_keep(u, member)};
         *number = ++u->count;
     }
 
-    struct st_target *t = &u->targets[*number - 1];
+    struct st_taken_target *t = &u->targets[*number - 1];
     uint64_t *latest_ms = w.is_selected ? &t->last_ms : &t->other_ms;
     *latest_ms = MAX(*latest_ms, w.event->time_ms);
     if (w.is_selected && (t->first_ms == 0 || w.event->time_ms < t->first_ms)) {
@@ -128,10 +128,11 @@ bool st_belongs_to_state(const char *attribute)
 /* The file had those tasks and lines before this replica adopted it as a queue, so they are no changes. */
 static void forget_adoption(struct st_taking *u, uint64_t replica)
 {
-    for (struct st_target *t = u->targets; t < u->targets + u->count; t++) {
+    for (struct st_taken_target *t = u->targets; t < u->targets + u->count; t++) {
         bool is_of_queue = t->entity[0] == '#' || strcmp(t->entity, ST_LAYOUT_ENTITY) == 0;
         if (is_of_queue && t->replica == replica)
-            *t = (struct st_target){t->entity, t->attribute, t->member, .other_ms = t->other_ms};
+            *t = (struct st_taken_target){t->entity, t->attribute, t->member,
+                                          .other_ms = t->other_ms};
     }
 }
 
@@ -145,7 +146,7 @@ static void note_layout(struct st_taking *u, struct seen_write w)
 
     (void)st_take_until(&member, ' ');
     struct st_str owner = st_take_until(&member, ' ');
-    struct st_target *line = st_target_find(u, e->entity, e->attribute, "");
+    struct st_taken_target *line = st_target_find(u, e->entity, e->attribute, "");
     if (line != NULL && w.is_selected && e->kind == STRATA_REMOVE && st_heading_level(member) > 0)
         line->heading_position = st_taking_keep(u, e->value);
 
@@ -214,7 +215,7 @@ int st_targets_find(struct st_taking *u, uint64_t end)
     return code == STRATA_OK ? st_events_between(u->s, after, end, note_event, u) : code;
 }
 
-bool st_target_is_overwritten(const struct st_target *t)
+bool st_target_is_overwritten(const struct st_taken_target *t)
 {
     return t->other_ms >= t->last_ms;
 }

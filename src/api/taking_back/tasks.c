@@ -12,7 +12,7 @@ static int note_key(void *has_key, const strata_operation *operation)
     return STRATA_OK;
 }
 
-static const char *why_state_stays(struct st_taking *u, const struct st_target *task,
+static const char *why_state_stays(struct st_taking *u, const struct st_taken_target *task,
                                    const strata_task *t)
 {
     if (strata_task_value(t, "landed")[0] != '\0' || strata_task_is_landing(t))
@@ -27,9 +27,9 @@ static const char *why_state_stays(struct st_taking *u, const struct st_target *
 }
 
 /* Decides which state the task gets, or why it keeps its own. */
-static int plan_task(struct st_taking *u, struct st_target *task)
+static int plan_task(struct st_taking *u, struct st_taken_target *task)
 {
-    const struct st_target *written = st_target_find(u, task->entity, "state", "");
+    const struct st_taken_target *written = st_target_find(u, task->entity, "state", "");
     strata_attribute then = {0}, now = {0};
     int code = written != NULL ? st_target_read(u, written, &then, &now) : STRATA_OK;
     const char *earlier = then.shown != NULL ? st_taking_keep(u, then.shown->value) : "open";
@@ -50,7 +50,7 @@ static int plan_task(struct st_taking *u, struct st_target *task)
     task->first_ms = is_covered ? task->first_ms : 0;
 
     /* An end that has not reached the ledger yet is only a report. */
-    const struct st_target *report = st_target_find(u, task->entity, "reported", "");
+    const struct st_taken_target *report = st_target_find(u, task->entity, "reported", "");
     if (is_covered && report != NULL && !st_target_is_overwritten(report) &&
         st_task_is_reported(&t)) {
         st_target_collect(u, report, ST_OP_UNSET, NULL);
@@ -68,21 +68,21 @@ static int plan_task(struct st_taking *u, struct st_target *task)
     return STRATA_OK;
 }
 
-static bool will_end(const struct st_target *task)
+static bool will_end(const struct st_taken_target *task)
 {
     return task != NULL && task->state != NULL &&
            st_task_finished(st_task_state_of(st_str_of(task->state)));
 }
 
 /* Within a read: whether an unfinished task that stays is in this list of the task. */
-static bool is_needed(struct st_taking *u, const struct st_target *task,
+static bool is_needed(struct st_taking *u, const struct st_taken_target *task,
                       void (*list)(struct st_buf *, struct st_str))
 {
     struct st_task other;
     for (char entity[ST_NUMBERED_SIZE + 1] = "";
          st_task_list_next(u->s, list, task->entity, entity) == ST_OK;) {
-        const struct st_target *changed = st_target_find(u, entity, "", "");
-        const struct st_target *link = st_target_find(u, entity, "depends", task->entity);
+        const struct st_taken_target *changed = st_target_find(u, entity, "", "");
+        const struct st_taken_target *link = st_target_find(u, entity, "depends", task->entity);
         if (link != NULL && !st_target_is_overwritten(link) && changed != NULL &&
             !changed->is_added)
             continue; /* that dependency goes too */
@@ -99,7 +99,8 @@ static bool is_needed(struct st_taking *u, const struct st_target *task,
 int st_targets_plan_tasks(struct st_taking *u)
 {
     int code = STRATA_OK;
-    for (struct st_target *t = u->targets; code == STRATA_OK && t < u->targets + u->count; t++)
+    for (struct st_taken_target *t = u->targets; code == STRATA_OK && t < u->targets + u->count;
+         t++)
         if (st_target_is_whole(t, ST_ENTITY_NUMBERED))
             code = plan_task(u, t);
     if (code == STRATA_OK)
@@ -110,7 +111,7 @@ int st_targets_plan_tasks(struct st_taking *u)
     /* A task that stays open may need a further one, so this goes on until nothing changes. */
     for (bool has_kept = true; has_kept;) {
         has_kept = false;
-        for (struct st_target *t = u->targets; t < u->targets + u->count; t++) {
+        for (struct st_taken_target *t = u->targets; t < u->targets + u->count; t++) {
             if (!will_end(t))
                 continue;
             if (!is_needed(u, t, st_task_key_dependents) && !is_needed(u, t, st_task_key_parts))
@@ -123,12 +124,12 @@ int st_targets_plan_tasks(struct st_taking *u)
     return st_lib_end_with(u->s, ST_OK);
 }
 
-int st_take_back_task(struct st_taking *u, struct st_target *task)
+int st_take_back_task(struct st_taking *u, struct st_taken_target *task)
 {
     struct st_taken_item item = {ST_TAKEN_TASK, task->entity + 1, .change = task->change,
                                  .why = task->why};
     if (task->state != NULL) {
-        struct st_target state = {task->entity, .attribute = "state"};
+        struct st_taken_target state = {task->entity, .attribute = "state"};
         st_target_collect(u, &state, ST_OP_SET, &(strata_item){.value = task->state});
         bool reopens = st_task_state_of(st_str_of(task->state)) == ST_TASK_OPEN;
         item.change = task->is_added ? "cancelled" : reopens ? "reopened" : "reverted";
@@ -142,9 +143,9 @@ int st_take_back_task(struct st_taking *u, struct st_target *task)
     return code == STRATA_OK ? u->request->visit(u->request->arg, &item) : code;
 }
 
-int st_take_back_field(struct st_taking *u, const struct st_target *t)
+int st_take_back_field(struct st_taking *u, const struct st_taken_target *t)
 {
-    struct st_target *task = st_target_find(u, t->entity, "", "");
+    struct st_taken_target *task = st_target_find(u, t->entity, "", "");
     bool is_planned = st_text_lists(ST_STR("state reported"), ' ', st_str_of(t->attribute));
     if (task == NULL || task->is_added || is_planned)
         return STRATA_OK;
@@ -163,14 +164,14 @@ bool st_is_place_of_kept_task(struct st_taking *u, const char *attribute)
     char entity[ST_NUMBERED_SIZE + 2];
     const char *id = strstr(attribute, " task ");
     snprintf(entity, sizeof entity, "#%s", id != NULL ? id + strlen(" task ") : "");
-    const struct st_target *task = st_target_find(u, entity, "", "");
+    const struct st_taken_target *task = st_target_find(u, entity, "", "");
     return task != NULL && task->state == NULL && task->why != NULL;
 }
 
 /* A member begins with its position, so it sorts as that does. */
 static bool has_returning_heading(const struct st_taking *u, struct st_str low, struct st_str high)
 {
-    for (const struct st_target *t = u->targets; t < u->targets + u->count; t++) {
+    for (const struct st_taken_target *t = u->targets; t < u->targets + u->count; t++) {
         struct st_str position = st_str_of(t->heading_position);
         if (st_str_compare(low, position) < 0 && st_str_compare(position, high) < 0)
             return true;
@@ -186,7 +187,7 @@ static struct st_str find_later_line(struct st_taking *u, const struct st_layout
         unsigned level = line->kind == ST_LAYOUT_PROSE ? st_heading_level(line->text) : 0;
         if (level > 0 && level <= st_heading_level(heading->text))
             break;
-        const struct st_target *t =
+        const struct st_taken_target *t =
             st_target_of_anybody(u, ST_LAYOUT_ENTITY, line->attribute.p, "");
         if (t != NULL && t->other_ms >= since_ms && st_target_is_overwritten(t) &&
             !st_layout_is_blank(line))
@@ -199,7 +200,7 @@ static struct st_str find_later_line(struct st_taking *u, const struct st_layout
 static void keep_heading(struct st_taking *u, const struct st_layout_lines *lines, size_t index)
 {
     const struct st_layout_line *heading = &lines->list[index], *above = heading - (index > 0);
-    const struct st_target *t = st_target_find(u, ST_LAYOUT_ENTITY, heading->attribute.p, "");
+    const struct st_taken_target *t = st_target_find(u, ST_LAYOUT_ENTITY, heading->attribute.p, "");
     if (t == NULL || heading->kind != ST_LAYOUT_PROSE || st_heading_level(heading->text) == 0)
         return;
     struct st_str later = find_later_line(u, heading, lines->list + lines->count, t->first_ms);
@@ -207,7 +208,7 @@ static void keep_heading(struct st_taking *u, const struct st_layout_lines *line
         return;
 
     for (const struct st_layout_line *line = above; line <= heading + 1; line++) {
-        struct st_target *kept = st_target_find(u, ST_LAYOUT_ENTITY, line->attribute.p, "");
+        struct st_taken_target *kept = st_target_find(u, ST_LAYOUT_ENTITY, line->attribute.p, "");
         if (kept != NULL && (line == heading || st_layout_is_blank(line)))
             kept->first_ms = 0;
     }

@@ -9,7 +9,7 @@
 /* The scopes of the map. A target has its index there, plus one. */
 enum { ST_OF_TARGET, ST_OF_PLACE, ST_OF_CHANNEL, ST_OF_LAYOUT };
 
-struct st_target {
+struct st_taken_target {
     const char *entity, *attribute, *member; /* "": the whole entity, or the whole attribute */
     uint64_t first_ms, last_ms;              /* of the selected writes; 0: there are none */
     uint64_t other_ms;                       /* the latest write of anybody else */
@@ -27,7 +27,7 @@ struct st_taking {
     struct st_take_back *request;
     struct st_git_users users;
     struct st_map map;
-    struct st_target *targets;
+    struct st_taken_target *targets;
     size_t count, cap;
     struct st_file_ops ops;
     struct st_arena arena;
@@ -42,13 +42,13 @@ struct st_own_times {
 
 /* targets.c */
 const char *st_taking_keep(struct st_taking *u, const char *text);
-struct st_target *st_target_of_anybody(struct st_taking *u, const char *entity,
-                                       const char *attribute, const char *member);
+struct st_taken_target *st_target_of_anybody(struct st_taking *u, const char *entity,
+                                             const char *attribute, const char *member);
 /* NULL: no selected change has written it. */
-struct st_target *st_target_find(struct st_taking *u, const char *entity, const char *attribute,
-                                 const char *member);
-bool st_target_is_whole(const struct st_target *t, enum st_entity_kind kind);
-bool st_target_is_overwritten(const struct st_target *t);
+struct st_taken_target *st_target_find(struct st_taking *u, const char *entity,
+                                       const char *attribute, const char *member);
+bool st_target_is_whole(const struct st_taken_target *t, enum st_entity_kind kind);
+bool st_target_is_overwritten(const struct st_taken_target *t);
 bool st_taking_covers(const struct st_taking *u, const char *path);
 bool st_belongs_to_state(const char *attribute);
 int st_taking_find_places(struct st_taking *u);
@@ -62,17 +62,17 @@ int st_targets_plan_tasks(struct st_taking *u);
 int st_targets_keep_headings(struct st_taking *u, const struct st_file_entry *queue);
 /* The line of a task is named "QUEUE task ID". If the task stays as it is, so does its place. */
 bool st_is_place_of_kept_task(struct st_taking *u, const char *attribute);
-int st_take_back_field(struct st_taking *u, const struct st_target *t);
-int st_take_back_task(struct st_taking *u, struct st_target *task);
+int st_take_back_field(struct st_taking *u, const struct st_taken_target *t);
+int st_take_back_task(struct st_taking *u, struct st_taken_target *task);
 
 /* taking_back.c */
 /* Lends the attribute as it was before the selected writes, and as it is. */
-int st_target_read(struct st_taking *u, const struct st_target *t, strata_attribute *then,
+int st_target_read(struct st_taking *u, const struct st_taken_target *t, strata_attribute *then,
                    strata_attribute *now);
-void st_target_collect(struct st_taking *u, const struct st_target *t, enum st_op_kind kind,
+void st_target_collect(struct st_taking *u, const struct st_taken_target *t, enum st_op_kind kind,
                        const strata_item *item);
 /* Sets out->change if it has collected the earlier value, or out->why if a later one stays. */
-int st_take_back_attribute(struct st_taking *u, const struct st_target *t,
+int st_take_back_attribute(struct st_taking *u, const struct st_taken_target *t,
                            struct st_taken_item *out);
 
 #endif
