@@ -47,7 +47,7 @@ static const char *row_named_by(const struct st_plan *p, const struct st_planned
 }
 
 /* The structure of these places allows another reading, in which work or a rule would be lost. */
-static void note_other_readings(struct import *im, const struct st_plan *p, bool has_open_tasks)
+static void note_other_readings(struct import *im, const struct st_plan *p)
 {
     for (size_t i = 0; i < p->list.count; i++) {
         const struct st_listed *listed = &p->list.tasks[i];
@@ -68,20 +68,6 @@ static void note_other_readings(struct import *im, const struct st_plan *p, bool
                         "a row of a table has the id `%.60s` too, and each becomes a task; if "
                         "they are one, use `strata plan CLIENT FILE`",
                         row);
-
-        size_t next = i + 1;
-        while (listed->parent == 0 && next < p->list.count && p->list.tasks[next].parent != 0)
-            next++;
-
-        bool ends_list = listed->parent == 0 &&
-                         (next == p->list.count || p->list.tasks[next].section != listed->section);
-        im->line = listed->margin_line;
-        if (im->line != 0 && ends_list && has_open_tasks && st_planned_is_finished(task))
-            import_note(
-                im,
-                "this text belongs to the finished task `%.60s`, so no prompt includes it; if "
-                "it is for all tasks, put a heading above it",
-                task->item.title);
     }
 }
 
@@ -120,7 +106,7 @@ static void add_tasks(struct import *im, struct st_plan *p)
     if (!p->has_order && open_count >= LONG_PLAN_TASKS)
         import_note(im, "it names no dependencies, so its tasks may start in any order; `strata "
                         "plan CLIENT FILE` lets a model find the order");
-    note_other_readings(im, p, open_count > 0);
+    note_other_readings(im, p);
 }
 
 /* --- what is left out ------------------------------------------------------------------------- */

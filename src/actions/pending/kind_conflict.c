@@ -86,7 +86,7 @@ static int add_conflict(struct case_search *all, const strata_pending *p,
                         out_json_line("%s %s was written concurrently in %zu places", p->entity,
                                       p->attribute, p->count),
                         evidence);
-    const char *path = strchr(p->entity, ':') + 1;
+    const char *path = overlap_path(p) != NULL ? overlap_path(p) : strchr(p->entity, ':') + 1;
     if (overlap_path(p) == NULL)
         return case_add(all, CASE_REMOVAL, p->id, path, since_ms,
                         out_json_line("%.*s went missing from %s: remove them, or keep them?",

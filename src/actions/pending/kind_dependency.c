@@ -25,6 +25,14 @@ static int read_entries(strata *s, json_t *entries)
     return strata_fact_each(s, &query, note_entries, entries);
 }
 
+/* A cancelled task frees its dependents, unless its line was deleted. */
+static bool is_deleted(strata *s, const char *name)
+{
+    strata_task t;
+    return strata_task_get(s, name, &t) == STRATA_OK &&
+           strata_task_stage(&t) == STRATA_STAGE_CANCELLED;
+}
+
 bool dependency_any_unclear(strata *s)
 {
     json_auto_t *entries = json_object();
@@ -82,6 +90,7 @@ static int add_entry(struct case_search *all, const char *entry, uint64_t since_
 
     char id[STRATA_TASK_SIZE];
     (void)snprintf(id, sizeof id, "%.*s", (int)u.task.n, u.task.p);
+    const char *why_missing = is_deleted(all->s, u.name.p) ? "deleted" : "unknown";
     strata_task t;
     int code = strata_task_get(all->s, id, &t);
     if (code != STRATA_OK)
@@ -96,7 +105,7 @@ static int add_entry(struct case_search *all, const char *entry, uint64_t since_
     (void)json_object_set_new(listed, t.id, json_true());
     return case_add(all, CASE_DEPENDENCY, NULL, t.id, since_ms,
                     out_json_line("task %s waits for %s, which is %s: %s", t.id, u.name.p,
-                                  is_missing ? "unknown" : "ambiguous", t.title),
+                                  is_missing ? why_missing : "ambiguous", t.title),
                     json_pack("{s:s,s:O}", "name", u.name.p, "fits", fits));
 }
 
@@ -157,9 +166,11 @@ static void describe_missing(strata *s, struct found_case *c)
     const char *name = out_json_get(c->evidence, "name");
     offer_removal(c, name);
 
-    struct case_call link = {{"dep", "add"}, .options = {name}};
+    struct case_answer answer = {"link", "It means that task", .call = {{"dep", "add"}, {name}}};
+    if (is_deleted(s, name))
+        answer = (struct case_answer){"reopen", "Reopen it", .call = {{"reopen"}, .subject = name}};
     if (strcmp(name, c->subject) != 0 && show_task(s, c, name))
-        case_offer(c, (struct case_answer[]){{"link", "It means that task", .call = link}, {0}});
+        case_offer(c, (struct case_answer[]){answer, {0}});
     case_say_meanwhile(c, "It waits until a line with that number or key arrives, and is done.");
 }
 

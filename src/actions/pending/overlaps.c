@@ -7,12 +7,17 @@
 #include "base/os/file_io.h"
 #include "engine/eventual/merge_items.h"
 #include "engine/eventual/missing_lines.h"
+#include "engine/eventual/tracked_text_presence.h"
 
 const char *overlap_path(const strata_pending *p)
 {
     bool is_in_file = strata_entity_kind(p->entity) == STRATA_ENTITY_DOCUMENT;
     if (!is_in_file || out_ends_with(p->attribute, STRATA_MISSING_MARK))
         return NULL;
+
+    struct st_str prose = st_str_of(p->entity);
+    if (st_take_text(&prose, ST_QUEUE_PROSE_PREFIX) && st_take_until(&prose, '/').n > 0)
+        return prose.p;
     return strchr(p->entity, ':') + 1;
 }
 

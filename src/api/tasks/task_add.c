@@ -145,7 +145,7 @@ int strata_task_add(strata *s, const strata_task_new *task, unsigned flags,
 }
 
 /* The entry needs the task's number, so it is a second record. The state alone holds the task. */
-static int list_question(strata *s, const char *id, const char *question, unsigned flags)
+int st_task_list_question(strata *s, const char *id, const char *question, unsigned flags)
 {
     struct st_op op = st_task_op(ST_OP_SET, ST_QUESTIONS_ENTITY, id, st_str_of(question));
     struct st_record r = st_lib_record(s, &op, 1);
@@ -201,7 +201,7 @@ int st_task_add_asking(strata *s, const strata_task_new *task, unsigned flags, c
     if (code == STRATA_OK)
         code = write_task(&d, &after, ops, flags, id, existed);
     if (code == STRATA_OK && question != NULL && !*existed)
-        code = list_question(s, id, question, flags);
+        code = st_task_list_question(s, id, question, flags);
     if (code == STRATA_OK)
         warn_about_rules(&d, id);
 

@@ -1,6 +1,7 @@
 /* task_unclear_dependencies.c - see task_unclear_dependencies.h. */
 #include "api/tasks/task_unclear_dependencies.h"
 
+#include "api/tasks/task_deleted_lines.h"
 #include "api/tasks/task_duplicates.h"
 #include "engine/markdown/queue_rows.h"
 
@@ -116,6 +117,66 @@ int st_unclear_drop(strata *s, const char *entity, const char *name, bool *dropp
     return code;
 }
 
+/* --- deleted lines ---------------------------------------------------------------------------- */
+
+/* Within a read: the task, or its lead, if that is cancelled because its line was deleted. NULL: it is not. */
+static const char *deleted_task(strata *s, struct st_str entity)
+{
+    const char *lead = st_twins_lead(s, entity);
+    struct st_task t;
+    struct st_str reason;
+    bool is_deleted =
+        lead != NULL && st_task_summary(s, lead, &t) == ST_OK && t.state == ST_TASK_CANCELLED &&
+        st_task_shown(s, lead, "reason", &reason, &(struct st_attribute){0}) == ST_OK &&
+        st_reason_is_deleted_line(reason);
+    return is_deleted ? lead : NULL;
+}
+
+/* Appends the target and the dependent of a row 'v' (engine/causal/task.h). */
+static enum st_code note_link(void *arg, struct st_str key, struct st_str value)
+{
+    struct st_buf *links = arg;
+    struct st_task_id id;
+    (void)value;
+    struct st_str target = st_str_of(key.p + strlen("qv"));
+    if (st_task_id_take(key, strlen("qv") + target.n + 1, &id)) {
+        st_buf_add_item(links, target);
+        st_task_id_add(links, id);
+        st_buf_add_char(links, '\0');
+    }
+    return links->failed ? ST_NO_MEMORY : ST_OK;
+}
+
+int st_unclear_follow_deleted(strata *s)
+{
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    ST_AUTO(st_arena_reset) struct st_arena arena = {NULL};
+    ST_AUTO(st_buf_release) struct st_buf links = st_buf_new(), steps = st_buf_new();
+    const struct st_kv *kv = st_index_kv(s->index);
+    enum st_code got = kv->scan(kv->ctx, ST_STR("qv"), ST_STR(""), note_link, &links);
+    for (struct st_str rest = st_buf_str(&links); got == ST_OK && rest.n > 0;) {
+        struct st_str target = st_take_until(&rest, '\0');
+        const char *entity = st_take_until(&rest, '\0').p, *deleted = deleted_task(s, target);
+        struct st_task t;
+        if (deleted == NULL || st_task_summary(s, entity, &t) != ST_OK || st_task_settled(&t))
+            continue;
+        struct st_op ops[1 + ST_UNCLEAR_OPS] = {link_op(ST_OP_REMOVE, entity, target)};
+        steps.failed |= !st_unclear_ops(&arena, entity, st_str_of(deleted + 1), ops + 1);
+        st_buf_add(&steps, ops, sizeof ops);
+    }
+    code = st_lib_end_with(s, steps.failed ? ST_NO_MEMORY : got);
+
+    struct st_op(*list)[1 + ST_UNCLEAR_OPS] = (void *)steps.p;
+    for (size_t i = 0; code == STRATA_OK && i < steps.n / sizeof *list; i++) {
+        struct st_record r = st_lib_record(s, list[i], 1 + ST_UNCLEAR_OPS);
+        code = st_lib_append(s, &r, NULL, NULL, ST_APPEND_UNGUARDED);
+    }
+    return code;
+}
+
 /* --- the step of one entry -------------------------------------------------------------------- */
 
 struct unclear_step {
@@ -160,7 +221,7 @@ static size_t link_new_fits(struct unclear_step *x, struct st_str fits, enum cyc
     size_t count = 0;
     for (struct st_str id; st_task_line_next(&fits, &id);) {
         struct st_str target = st_queue_entity(&x->call, id);
-        bool is_new = !st_queue_lists(x->u.fits, id);
+        bool is_new = !st_queue_lists(x->u.fits, id) && deleted_task(x->s, target) == NULL;
         if (is_new && (cycles == WITH_CYCLES || !closes_cycle(x, target.p))) {
             step_add(x, link_op(ST_OP_ADD, x->entity, target));
             count++;
@@ -190,7 +251,9 @@ static void plan_links(struct unclear_step *x, struct st_op end_of_missing)
     bool was_missing = x->u.fits.n == 0;
     size_t linked = link_new_fits(x, next.fits, WITHOUT_CYCLES);
     if (was_missing && linked == 0)
-        link_new_fits(x, next.fits, WITH_CYCLES);
+        linked = link_new_fits(x, next.fits, WITH_CYCLES);
+    if (was_missing && linked == 0)
+        return;
     if (was_missing)
         step_add(x, end_of_missing);
     if (count_ids(next.fits) > 1)

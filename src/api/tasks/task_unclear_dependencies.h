@@ -24,6 +24,9 @@ void st_unclear_report(strata *s, const char *entity, struct st_str name);
 /* Ends the wait for a missing name, "141" or "missing:141". *dropped: the task had such a wait. */
 [[nodiscard]] int st_unclear_drop(strata *s, const char *entity, const char *name, bool *dropped);
 
+/* An author may move a line in two edits. So this makes each dependency on a deleted line a missing one. */
+[[nodiscard]] int st_unclear_follow_deleted(strata *s);
+
 /* Within a read: whether st_unclear_follow() may have work. */
 bool st_unclear_is_due(strata *s);
 /* Links the tasks that fit by now, and removes the entries of tasks that no longer wait. */

@@ -35,6 +35,8 @@ bool st_job_note_of_agent(const char *state_dir, const char *agent, struct st_jo
 /* The same for the agent that a call names, and else for the one that this process was started as.
  * So an agent of a job stays one if it gives another name. */
 bool st_job_note_of_caller(const char *state_dir, const char *agent, struct st_job_note *out);
+/* Whether any job works without a worktree of its own. */
+bool st_job_note_without_tree(const char *state_dir, struct st_job_note *out);
 
 /* Whether a job on this machine has or had this name. */
 bool st_job_note_names_job(const char *state_dir, const char *agent);

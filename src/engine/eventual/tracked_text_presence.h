@@ -49,6 +49,8 @@
 
 /* The entities that begin so are no files, but hold data about files. */
 #define ST_FILE_DATA_PREFIX ST_DOCUMENT_PREFIX ".strata/"
+/* The tracked prose of an adopted queue. A hash of its channel follows, then a slash and its path. */
+#define ST_QUEUE_PROSE_PREFIX ST_FILE_DATA_PREFIX "prose-"
 
 /* With a replica's id: the attribute whose history has the saves that were not taken as written. */
 #define ST_DOCUMENT_SAVED "saved on "

@@ -16,6 +16,7 @@ library_sources += files(
   'queue_layout.c',
   'queue_layout_edits.c',
   'queue_layout_positions.c',
+  'queue_layout_prose.c',
   'queue_layout_text.c',
   'queue_merge.c',
   'queue_names.c',

@@ -2,7 +2,7 @@
 #include "engine/markdown/queue_rows.h"
 
 #include "base/os/file_io.h"
-#include "engine/causal/task.h"
+#include "engine/causal/stage.h"
 #include "engine/markdown/queue_names.h"
 
 #include <inttypes.h>
@@ -156,7 +156,9 @@ static void write_state(const struct queue_edit *q, struct st_str is)
     struct st_str now = st_queue_word_of(&q->now.line, NULL);
     struct st_view_fact f = st_queue_fact(q->entity, "state", is);
     bool moved = ends(was) && !st_str_equal(now, was);
-    if (!ends(was) && !ends(is))
+    if (st_stage_named(was) == STRATA_STAGE_ASKING && !ends(is))
+        q->call->out->unknown += !st_str_equal(was, is); /* only `reply` answers a question */
+    else if (!ends(was) && !ends(is))
         write_field(q, "state", was, is);
     else if (!st_str_equal(now, is) && !moved && !st_view_was_written(q->call, &f, q->edit))
         wish(q, ST_WISH_STATE, is);

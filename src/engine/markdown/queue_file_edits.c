@@ -306,18 +306,22 @@ static void apply_fields(struct file_comparison *c, struct st_file_task *task,
     }
 }
 
-/* A changed box says most, then a changed status, and then a move. */
+/* A changed box says most, then a changed status, then a move, and then a new "Blocked: ...". */
 static void apply_state(struct file_comparison *c, const struct st_file_task *task,
                         struct st_str status, const struct st_task_line *before,
                         struct st_task_line *line)
 {
-    const char *moved_to = state_moved_to(c, task, st_queue_version_task(c->base, task->number));
+    const struct st_file_task *shown = st_queue_version_task(c->base, task->number);
+    const char *moved_to = state_moved_to(c, task, shown);
     struct st_str was = st_queue_word_of(before, NULL);
     bool box_changed = line->box != before->box || !st_str_equal(line->state, before->state);
+    bool gets_blocked = st_word_in(task->listed->doubt, "blocked") && shown->listed->doubt.n == 0;
     if (!box_changed && status.n > 0)
         set_state(line, st_word_state(c->md, status));
     else if (!box_changed && moved_to != NULL && !st_queue_section_fits(was, moved_to))
         set_state(line, st_str_of(moved_to));
+    else if (!box_changed && line->box == ST_BOX_OPEN && gets_blocked)
+        set_state(line, ST_STR("held"));
 
     struct st_str is = st_queue_word_of(line, before);
     bool reopens = is_finished(was) && !is_finished(is);

@@ -227,6 +227,7 @@ static void find_repeats(struct st_view_call *c, struct st_queue_layout *layout)
                                         identity_of_note(c, &note_counts, line, lead), i);
         else
             line->original = i;
+        line->is_hidden = line->original != i;
         line->task = lead;
     }
     st_view_allocated(c, st_map_release(&firsts));

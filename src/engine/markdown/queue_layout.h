@@ -18,6 +18,9 @@
  * around it. If two replicas add the same lines, they write the same attributes, and the member with the
  * lowest position counts. An empty set tells that its line was removed. If the letter is a capital,
  * TEXT is percent-encoded, because it has bytes that a value may not have.
+ *
+ * That merge keeps both versions of a changed line. So the prose is also a tracked text, which is merged as a note is,
+ * and decides what the file shows. The prose of the layout only gives the tasks their places in it.
  */
 #ifndef ST_QUEUE_LAYOUT_H
 #define ST_QUEUE_LAYOUT_H
@@ -40,6 +43,8 @@ struct st_layout_line {
     /* Only a stored line has these. */
     struct st_str attribute, member, position;
     size_t original; /* the index of the line that it repeats; else its own */
+    bool is_hidden;  /* it is a repeat, or the merged prose has lost it */
+    bool is_merged;  /* the merged prose has it */
 };
 
 struct st_layout_lines {
@@ -85,6 +90,14 @@ struct st_str st_layout_member(struct st_view_call *c, const struct st_layout_li
 void st_layout_position(struct st_str low, struct st_str high, uint64_t run_hash, size_t index,
                         struct st_buf *out);
 
+/* --- queue_layout_prose.c --------------------------------------------------------------------- */
+
+/* Fills `out` with the prose. The tasks between two of its lines become one blank line. */
+void st_layout_prose(const struct st_layout_lines *lines, struct st_buf *out);
+/* Lists the merged prose with the stored tasks. A stored line that is not among its `past_lines` is new, and stays. */
+void st_layout_weave(struct st_view_call *c, struct st_layout_lines *stored, struct st_str merged,
+                     const struct st_map *past_lines, struct st_layout_lines *out);
+
 /* --- queue_layout_edits.c --------------------------------------------------------------------- */
 
 struct st_layout_edit {
@@ -92,6 +105,7 @@ struct st_layout_edit {
     /* What its author saw. NULL: that is unknown, so the text only adds lines that are new to the layout. */
     const struct st_queue_file *base;
     bool replaces_all; /* the layout becomes the saved text, whatever its author saw */
+    bool is_typed;     /* Git has not carried it here, so no other replica records it too */
 };
 
 /* Adds the operations for an edit to c->out. Returns how many lines of text stay out of the layout,
@@ -105,8 +119,8 @@ size_t st_layout_record(struct st_view_call *c, const struct st_queue_layout *la
  * file, and so does a restore of the state. */
 bool st_layout_lacks(struct st_view_call *c, const struct st_queue_layout *layout,
                      const struct st_queue_file *f);
-/* Makes the layout a version, for st_queue_file_write(). `local` has the blocks of other views. */
-void st_layout_compose(struct st_view_call *c, const struct st_queue_layout *layout,
+/* Makes these lines a version, for st_queue_file_write(). `local` has the blocks of other views. */
+void st_layout_compose(struct st_view_call *c, const struct st_layout_lines *lines,
                        const struct st_queue_file *local, struct st_queue_version *out);
 
 #endif

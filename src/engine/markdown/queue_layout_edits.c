@@ -38,13 +38,9 @@ struct rows {
 };
 
 enum edit_scope {
-    SPARE,         /* by name: the first unmatched stored row, from 1 */
-    SEEN,          /* by name: how many rows of the base no stored row has been counted for */
-    PLACED_TASK,   /* by number: the task gets a new position */
-    BASE_KEY,      /* by key: the base has it */
-    BASE_TEXTS,    /* by text: how often the base has it */
-    SAVED_TEXTS,   /* the same for the saved text */
-    STILL_AS_SEEN, /* by text: the layout has it, and with the same task as the base */
+    SPARE,       /* by name: the first unmatched stored row, from 1 */
+    SEEN,        /* by name: how many rows of the base no stored row has been counted for */
+    PLACED_TASK, /* by number: the task gets a new position */
 };
 
 struct layout_editing {
@@ -200,20 +196,11 @@ static void match_all(struct layout_editing *e)
     }
 }
 
-/* Whether the author has only moved a line that someone else has removed, or given to another task. */
-static bool is_moved_too_late(const struct layout_editing *e, const struct st_layout_line *line)
-{
-    size_t base_count = st_map_get(&e->index, BASE_TEXTS, line->text);
-    bool is_moved = is_text(line) && st_map_get(&e->index, SAVED_TEXTS, line->text) <= base_count;
-    return is_moved && !st_map_get(&e->index, STILL_AS_SEEN, line->text) &&
-           st_layout_was_removed(e->layout, line->text);
-}
-
 /* For a saved line that the layout does not have at this place. */
 static enum row_fate fate_of_unmatched(struct layout_editing *e, const struct row *row)
 {
     if (!row->is_untouched)
-        return is_moved_too_late(e, row->line) ? ROW_GONE : ROW_ADDED;
+        return ROW_ADDED;
 
     size_t *first = st_map_at(&e->index, SPARE, name_of(row));
     if (*first == 0) {
@@ -309,7 +296,7 @@ static void decide_stored(struct layout_editing *e)
         if (row->fate != ROW_OPEN || st_layout_is_blank(row->line))
             continue;
         bool has_new_place = st_map_get(&e->index, PLACED_TASK, name_of(row)) != 0;
-        if (e->edit.replaces_all || has_new_place || take_seen(e, row))
+        if (e->edit.replaces_all || has_new_place || take_seen(e, row) || row->line->is_hidden)
             row->fate = ROW_GONE;
     }
     if (!only_adds(e))
@@ -477,23 +464,6 @@ static void add_lines(struct layout_editing *e)
     }
 }
 
-/* A line may pass from the notes to the outline, so this counts over both. */
-static void count_texts(struct layout_editing *e, const struct st_layout_lines *base,
-                        const struct st_layout_lines *saved)
-{
-    for (size_t i = 0; i < base->count; i++) {
-        *st_map_at(&e->index, BASE_KEY, key_of(e->call, &base->list[i])) = true;
-        ++*st_map_at(&e->index, BASE_TEXTS, base->list[i].text);
-    }
-    for (size_t i = 0; i < saved->count; i++)
-        ++*st_map_at(&e->index, SAVED_TEXTS, saved->list[i].text);
-
-    const struct st_layout_lines *stored = &e->layout->lines;
-    for (size_t i = 0; i < stored->count; i++)
-        if (st_map_get(&e->index, BASE_KEY, key_of(e->call, &stored->list[i])))
-            *st_map_at(&e->index, STILL_AS_SEEN, stored->list[i].text) = true;
-}
-
 static void record_rows(struct layout_editing *e, const struct st_layout_lines *base,
                         const struct st_layout_lines *saved, bool notes)
 {
@@ -523,7 +493,6 @@ size_t st_layout_record(struct st_view_call *c, const struct st_queue_layout *la
     e.is_removed = calloc(layout->lines.count + 1, sizeof *e.is_removed);
     st_view_allocated(c, e.is_removed != NULL);
     if (e.is_removed != NULL) {
-        count_texts(&e, &base, &saved);
         record_rows(&e, &base, &saved, false);
         record_rows(&e, &base, &saved, true);
     }

@@ -76,7 +76,7 @@ static void index_notes(struct composing *w)
 {
     for (size_t number = w->lines->count; number > 0; number--) {
         const struct st_layout_line *line = &w->lines->list[number - 1];
-        if (line->kind != ST_LAYOUT_NOTE || line->original != number - 1)
+        if (line->kind != ST_LAYOUT_NOTE || line->is_hidden)
             continue;
         size_t *first = st_map_at(&w->index, FIRST_NOTE, line->task);
         w->next_note[number - 1] = *first;
@@ -149,7 +149,7 @@ static void add_layout(struct composing *w)
         if (line->kind == ST_LAYOUT_NOTE)
             continue;
 
-        if (line->original != i)
+        if (line->is_hidden)
             w->left_gap = true;
         else if (line->kind == ST_LAYOUT_TASK)
             add_task(w, line);
@@ -160,12 +160,12 @@ static void add_layout(struct composing *w)
     }
 }
 
-void st_layout_compose(struct st_view_call *c, const struct st_queue_layout *layout,
+void st_layout_compose(struct st_view_call *c, const struct st_layout_lines *lines,
                        const struct st_queue_file *local, struct st_queue_version *out)
 {
-    struct composing w = {.call = c, .lines = &layout->lines, .local = local, .kept = &out->kept};
+    struct composing w = {.call = c, .lines = lines, .local = local, .kept = &out->kept};
     w.text = st_buf_new();
-    w.next_note = calloc(layout->lines.count + 1, sizeof *w.next_note);
+    w.next_note = calloc(lines->count + 1, sizeof *w.next_note);
     st_rendering_init(&out->kept);
     st_view_allocated(c, w.next_note != NULL);
     if (w.next_note != NULL) {

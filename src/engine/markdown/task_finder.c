@@ -18,6 +18,8 @@ struct finder {
     bool records; /* task-master's form: "# Task ID: 1" begins a task, and headings are fields */
     size_t last_record;  /* a task, from 1 */
     size_t criteria_end; /* the boxes before this line are acceptance criteria */
+    bool boxes;          /* some item has one */
+    bool in_notes;       /* a paragraph has begun the current list */
 };
 
 static struct st_listed *open_task(const struct finder *r)
@@ -296,16 +298,33 @@ static bool is_plain_text(const struct finder *r, const struct st_md_line *l)
     return r->records || st_task_line_name(heading).n > 0;
 }
 
-static bool uses_signs(const struct st_md *md)
+static void note_kinds_of_boxes(struct finder *r)
 {
-    for (size_t i = 0; i < md->count; i++) {
-        struct st_str text = md->lines[i].text;
+    for (size_t i = 0; i < r->md->count; i++) {
+        struct st_str text = r->md->lines[i].text;
         const char *state;
-        if (md->lines[i].kind == ST_MD_ITEM && !has_bracket(text) &&
-            st_word_take_box(&text, &state) == ST_KNOWN_BOX && st_word_is_to_do(st_str_of(state)))
-            return true;
+        bool is_bracket = has_bracket(text);
+        if (r->md->lines[i].kind != ST_MD_ITEM || st_word_take_box(&text, &state) != ST_KNOWN_BOX)
+            continue;
+        r->signs |= !is_bracket && st_word_is_to_do(st_str_of(state));
+        r->boxes |= is_bracket || r->signs;
     }
-    return false;
+}
+
+/* A paragraph that only introduces its section ends without a colon, and a blank line parts it from the tasks. */
+static void follow_paragraphs(struct finder *r, size_t i)
+{
+    const struct st_md_line *l = &r->md->lines[i];
+    if (l->kind == ST_MD_HEADING || (l->depth == 1 && st_form_box(l) == ST_KNOWN_BOX))
+        r->in_notes = false;
+    if (!r->boxes || l->depth > 0 || l->kind > ST_MD_MORE || i + 1 == r->md->count)
+        return;
+
+    struct st_str text = st_text_trim(l->text, "*_ ");
+    bool follows_task =
+        r->list->count > 0 && r->list->tasks[r->list->count - 1].first >= r->section;
+    bool ends_with_colon = text.n > 0 && text.p[text.n - 1] == ':';
+    r->in_notes = follows_task || ends_with_colon || l[1].number == l->number + 1;
 }
 
 /* A line with marks or a name of its own is a task wherever it stands. */
@@ -326,6 +345,7 @@ static size_t read_line(struct finder *r, size_t i)
 {
     const struct st_md_line *l = &r->md->lines[i];
     close_tasks(r, l, false);
+    follow_paragraphs(r, i);
     bool is_text = l->kind <= ST_MD_HEADING;
     if (!r->view && is_text && i >= r->criteria_end && st_form_is_criteria_label(l->text) &&
         st_form_box(l) == ST_NO_BOX)
@@ -368,7 +388,8 @@ static size_t read_line(struct finder *r, size_t i)
     if (box == ST_UNKNOWN_BOX)
         return i + 1;
     /* Below "## To do" or "## Done", an item needs no box. */
-    if (l->kind == ST_MD_ITEM && l->depth == 1 && r->implied != NULL && !st_word_is_none(l->text))
+    bool is_outer_item = l->kind == ST_MD_ITEM && l->depth == 1 && !r->in_notes;
+    if (is_outer_item && r->implied != NULL && !st_word_is_none(l->text))
         return read_item(r, i, r->implied);
     r->list->left_out[i] = r->view ? "expected `- [ ] title`" : st_form_reason(l);
     return i + 1;
@@ -390,7 +411,8 @@ static size_t front_matter_end(const struct st_md *md)
 static size_t find_tasks(struct st_task_list *list, struct st_md *md,
                          const struct st_task_view *view)
 {
-    struct finder r = {.list = list, .md = md, .view = view, .signs = uses_signs(md)};
+    struct finder r = {.list = list, .md = md, .view = view};
+    note_kinds_of_boxes(&r);
     *list = (struct st_task_list){.md = md};
     list->left_out = (const char **)calloc(md->count + 1, sizeof *list->left_out);
     list->roles = calloc(md->count + 1, sizeof *list->roles);

@@ -40,8 +40,7 @@ struct st_listed {
     bool by_name;    /* it is a heading such as "Task 2: title" */
     size_t numbered; /* the line of the outermost heading with a number above it, from 1 */
     const char *shared_depends; /* tells apart the dependencies that it got from those headings */
-    size_t margin_line;     /* of an item: where its text at the margin begins, from 1; 0: none */
-    struct st_str headings; /* those above it, one on a line */
+    struct st_str headings;     /* those above it, one on a line */
 };
 
 /* Whom a line belongs to. */

@@ -252,6 +252,11 @@ static bool names_none(struct st_str field)
 
 static bool may_hold(const struct hold_scan *s, struct st_str clause)
 {
+    /* People append "Blocked: no key" to a title with any separator, or with none. */
+    bool is_label = st_text_starts(st_text_trim(st_text_from(s->rest, clause.n), "*_ "), ":");
+    if (s->place == ST_IN_TITLE && is_label && st_word_in(clause, "blocked"))
+        return is_whole_remark(&(struct hold_scan){.rest = s->rest, .edge = EDGE_APART}, clause);
+
     bool describes =
         s->edge == EDGE_NONE && (s->place == ST_IN_NOTE || st_word_in(s->word_before, describing));
     if (describes)

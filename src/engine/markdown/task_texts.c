@@ -3,7 +3,8 @@
  * See task_finder.h.
  *
  * What follows a task belongs to it, indented or not, up to the next task or the next heading that is
- * not below it. No heading is below an item of a list, and no text follows a row of a table.
+ * not below it. But a paragraph at the margin ends the last item of a section. No heading is below
+ * an item of a list, and no text follows a row of a table.
  * Only comments, rules and the heads of tables of tasks go nowhere.
  */
 #include "engine/markdown/task_finder.h"
@@ -32,6 +33,7 @@ struct sharing {
     struct st_str path; /* the texts of `open`; NULL: not joined yet */
     size_t item;        /* the task in a list that takes what follows, from 1; 0: none */
     bool in_list;       /* its list has not ended */
+    size_t next;        /* the index of the next task */
     size_t full;        /* the task that has no room for more */
 };
 
@@ -165,6 +167,7 @@ static void begin_task(struct sharing *x, size_t number)
     else if (!is_item(x, task->parent))
         x->item = is_row ? 0 : number;
     x->in_list = true;
+    x->next = number;
 }
 
 /* The finder has its notes by their indentation. They lose that of the first one. */
@@ -201,8 +204,6 @@ static void add_to_task(struct sharing *x, size_t number, size_t i, struct st_st
 
     if (task->notes.n == 0)
         task->notes_first = i;
-    if (!was_found && is_item(x, number) && task->margin_line == 0)
-        task->margin_line = x->md->lines[i].number;
     add_line(&task->notes, x->md, i, was_found ? unindented(x, task, text) : text);
     x->md->failed = x->md->failed || task->notes.failed;
 
@@ -230,6 +231,19 @@ static bool is_ornament(const struct sharing *x, size_t i)
     return l->kind == ST_MD_RULE && l->depth == 0 && l->source.p[0] != '|';
 }
 
+/* Between two items, text at the margin mostly describes the first. Acceptance criteria do so anywhere. */
+static bool closes_list(const struct sharing *x, const struct st_md_line *l)
+{
+    if (x->item == 0 || l->kind != ST_MD_TEXT || l->depth > 0)
+        return false;
+
+    const struct st_listed *tasks = x->list->tasks;
+    bool has_next_item = x->next < x->list->count && is_item(x, x->next + 1) &&
+                         tasks[x->next].section == tasks[x->item - 1].section;
+    bool is_in_list = line_of(x, x->item)->kind == ST_MD_ITEM;
+    return is_in_list && !has_next_item && !st_form_is_criteria_label(l->text);
+}
+
 static void share_line(struct sharing *x, size_t i)
 {
     const struct st_md_line *l = &x->md->lines[i];
@@ -250,7 +264,7 @@ static void share_line(struct sharing *x, size_t i)
     }
 
     /* A line in bold right above a list is the heading of that list. */
-    if (st_form_is_bold_line(l) && begins_task(x, i + 1))
+    if ((st_form_is_bold_line(l) && begins_task(x, i + 1)) || closes_list(x, l))
         x->item = 0;
     x->in_list = x->in_list && l->depth > 0;
 

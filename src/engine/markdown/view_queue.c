@@ -14,6 +14,7 @@
  * rewrites the list loses no task. Marks that such a line omits keep their values.
  */
 #include "engine/core/own_entities.h"
+#include "engine/eventual/tracked_text_presence.h"
 #include "engine/markdown/queue_rows.h"
 #include "engine/markdown/view_reading.h"
 
@@ -128,7 +129,8 @@ static bool shows(const struct st_op *op)
 
 static bool adopted_shows(const struct st_op *op)
 {
-    return shows(op) || st_str_equal(op->entity, ST_STR(ST_LAYOUT_ENTITY));
+    return shows(op) || st_str_equal(op->entity, ST_STR(ST_LAYOUT_ENTITY)) ||
+           st_text_starts(op->entity, ST_QUEUE_PROSE_PREFIX);
 }
 
 const struct st_view st_view_queue = {

@@ -1,6 +1,7 @@
 /* worker_agent.c - see worker_agent.h. */
 #include "runner/scheduler/worker_agent.h"
 
+#include "actions/output/job_instructions.h"
 #include "base/util/output_ends.h"
 #include "base/util/text_scan.h"
 #include "runner/clients/client.h"
@@ -193,6 +194,15 @@ void work_agent_end(struct worker *w, int note_fd)
 {
     if (!w->settings->is_run)
         return;
+
+    /* Later, or in another worktree, nothing would tell that the new lines of a queue are the agent's. */
+    strata_options options = {.size = sizeof options, .state_dir = strata_state_dir(w->h->s)};
+    strata_error error;
+    strata *s = NULL;
+    if (job_additions_are_held(w->h->s, w->agent) &&
+        strata_open(w->attempt.child.process.dir, &options, &s, &error) == STRATA_OK)
+        (void)strata_files_update(s, STRATA_FILES_EDITS, NULL);
+    strata_close(s);
 
     if (note_fd >= 0)
         st_fd_close(&note_fd);

@@ -2,6 +2,7 @@ library_tests += {'lib-decision': files('test_lib_decision.c')}
 library_tests += {'lib-documents': files('test_lib_documents.c')}
 library_tests += {'lib-files': files('test_lib_files.c')}
 library_tests += {'lib-queue': files('test_lib_queue.c')}
+library_tests += {'lib-queue_prose': files('test_lib_queue_prose.c')}
 library_tests += {'nearest-text': files('test_nearest_text.c')}
 library_tests += {'project-names': files('test_project_names.c')}
 library_tests += {'machine-local': files('test_machine_local.c')}

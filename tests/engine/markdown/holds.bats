@@ -30,6 +30,18 @@ END
     has "$output" "\`AWAITING_APPROVAL\` may mean that work must wait"
 }
 
+@test "'Blocked:' holds a task wherever it stands in its line" {
+    plan <<'END'
+- [ ] Deploy the site Blocked: no domain
+- [ ] Answer the users, blocked: no login
+- [ ] Order the ⚠️ **BLOCKED:** no money
+- [ ] Mail the tasks → *Blocked*: no address
+- [ ] Sort the post blocked: no
+- [ ] Print "Blocked: try later"
+END
+    column 'state' '["held","held","held","held","ready","ready"]'
+}
+
 @test "titles about waiting hold nothing" {
     plan <<'END'
 - [ ] Show a spinner while waiting for the server

@@ -192,5 +192,4 @@ END
     try 0 import plan.md
     has "$stderr" "line 1: \`Task 1: Build it\` is done, since"
     has "$stderr" "line 9: a row of a table has the id \`T-7\` too"
-    has "$stderr" "line 12: this text belongs to the finished task"
 }

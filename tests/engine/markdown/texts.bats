@@ -61,6 +61,49 @@ END
     same "$(stored)" $'## Later notes\n\nFor all.'
 }
 
+@test "a paragraph after the last item is for all tasks" {
+    plan <<'END'
+- [ ] Build the catalogue
+
+It has three pages.
+
+- [ ] Build the cart
+  - [ ] Add the button
+
+  It has one.
+
+Leave the schema alone:
+- no new tables
+END
+    same "$(notes 1)" "It has three pages."
+    same "$(notes 2)" "It has one."
+    same "$(stored)" $'Leave the schema alone:\n- no new tables'
+}
+
+@test "where tasks have boxes, the list of a paragraph is text" {
+    plan <<'END'
+## In Progress
+- [ ] Build the server
+
+It runs.
+
+- Logins work
+
+## Ready
+These are in order.
+
+- Write the manual
+- [ ] Draw the map
+- Pick a name
+
+## Done
+**Friday:**
+
+- Scores are saved
+END
+    column title '["Build the server","Write the manual","Draw the map","Pick a name"]'
+}
+
 @test "a brief has the file, the headings and the common text, and show points to them" {
     pond
     brief

@@ -119,6 +119,32 @@ setup() {
     has_run 2
 }
 
+@test "--hold-added holds the line that an agent adds to the queue's file, and not the operator's" {
+    echo '- [ ] first' >QUEUE.md
+    strata view add queue --adopt
+    git add QUEUE.md && git commit -qm queue
+    person 0 rules --hold-added
+    agent 'touch "work-$T"; [ "$T" = 1 ] || exit 0
+        echo "- [ ] more" >>QUEUE.md; "$S" list; sed -i "s/.* more/- [ ] [seq:2] more/" QUEUE.md; "$S" list
+        echo "- [ ] again" >>QUEUE.md; git commit -qam again'
+    night 1
+    echo '- [ ] mine' >>QUEUE.md
+    states_are done,asking,asking,ready
+    has "$(strata pending)" "Approve: strata reply 2"
+}
+
+@test "--hold-added holds such a line of an agent without a worktree" {
+    mkdir "$TOP/plain" && cd "$TOP/plain"
+    strata init --new
+    strata add first
+    strata view add queue
+    person 0 rules --hold-added
+    agent '[ "$T" != 1 ] || sed -i "/first/a - [ ] more" QUEUE.md'
+    night 1
+    states_are done,asking
+    has "$(strata pending)" "Approve: strata reply 2"
+}
+
 @test "--hold-added keeps an agent from reopening a task" {
     person 0 rules --hold-added
     add_tasks 1

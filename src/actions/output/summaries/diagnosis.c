@@ -15,8 +15,12 @@
 #include "base/git/git_layout.h"
 #include "base/os/terminal.h"
 #include "base/util/alloc.h"
+#include "engine/causal/stage.h"
 
 #include <stdlib.h>
+
+/* Work that was begun without a claim has no lease. So only so long a wait for it raises a question. */
+#define BEGUN_PATIENCE_MS (UINT64_C(48) * 60 * 60 * 1000)
 
 #define CAN_WAIT   .needs_you = false
 #define NEEDS_YOU  .needs_you = true
@@ -220,7 +224,29 @@ bool task_facts_is_no_work(const struct task_facts *t)
     return t->stage == STRATA_STAGE_HELD && beads_is_kind_of_record(t->state.text);
 }
 
-static json_t *of_held(const struct task_facts *t)
+static int find_old_event(void *is_found, const strata_event *e)
+{
+    return *(bool *)is_found = e->time_ms + BEGUN_PATIENCE_MS <= out_now_ms();
+}
+
+static int find_old_dependent(void *is_found, int steps, const strata_task *t)
+{
+    bool waits = steps > 0 && !t->group && strata_task_stage(t) == STRATA_STAGE_WAITING;
+    return *(bool *)is_found = waits && t->created_ms + BEGUN_PATIENCE_MS <= out_now_ms();
+}
+
+static bool is_long_awaited(strata *s, const struct task_facts *t)
+{
+    char entity[STRATA_TASK_SIZE + 1];
+    bool is_old = false, is_awaited = false;
+    (void)snprintf(entity, sizeof entity, "#%s", t->id);
+    (void)strata_history(s, entity, "state", 1, find_old_event, &is_old);
+    if (is_old)
+        (void)strata_task_chain(s, t->id, find_old_dependent, &is_awaited);
+    return is_awaited;
+}
+
+static json_t *of_held(strata *s, const struct task_facts *t)
 {
     if (t->is_undone) {
         json_t *diagnosis = diagnosis_new(
@@ -231,10 +257,14 @@ static json_t *of_held(const struct task_facts *t)
     }
 
     json_t *diagnosis = NULL;
+    bool is_begun = st_hold_named(st_str_of(t->state.text)) == ST_HOLD_IN_PROGRESS;
+    const char *why = is_begun ? "another task has waited for it for two days" : "it is on hold";
     if (task_facts_is_no_work(t))
         diagnosis = diagnosis_new(t, TASK_NO_WORK, with_reason("it is a record, and not work", t));
+    else if (is_begun && !is_long_awaited(s, t))
+        diagnosis = diagnosis_new(t, TASK_RUNNING, with_reason("somebody has begun it", t));
     else
-        diagnosis = diagnosis_new(t, TASK_ON_HOLD, with_reason("it is on hold", t));
+        diagnosis = diagnosis_new(t, TASK_ON_HOLD, with_reason(why, t));
     DIAGNOSIS_ADD_STEP(diagnosis, "let agents take it", "update", t->id, "--state", "open");
     if (!t->is_group)
         DIAGNOSIS_ADD_STEP(diagnosis, "if you have done it, and it has no code", "done", t->id,
@@ -444,7 +474,7 @@ int diagnose_own_cause(struct diagnoser *d, const struct task_facts *t, json_t *
     case STRATA_STAGE_RECURRING:
         *out = t->is_rule
                    ? diagnosis_new(t, TASK_RECURRING, json_string("agents work on its occurrences"))
-                   : of_held(t);
+                   : of_held(d->s, t);
         break;
     case STRATA_STAGE_CLAIMED:
         *out = of_claimed(d->s, t);

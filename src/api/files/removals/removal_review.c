@@ -111,7 +111,8 @@ static enum st_code note_operation(struct removal_review *v, const struct st_rec
     struct st_str path = op->entity;
     bool deletes = op->kind == ST_OP_ADD && st_op_is_file_deletion(op->attribute, op->value);
     bool edits = op->kind == ST_OP_EDIT && !st_op_is_save_detail(record, index);
-    if ((!deletes && !edits) || !st_take_text(&path, ST_DOCUMENT_PREFIX))
+    bool is_data = st_text_starts(path, ST_FILE_DATA_PREFIX);
+    if ((!deletes && !edits) || is_data || !st_take_text(&path, ST_DOCUMENT_PREFIX))
         return ST_OK;
 
     char name[ST_NAME_SIZE_MAX + 1];

@@ -12,6 +12,7 @@ struct st_adopted_next {
     char name[ST_BLOCK_HASH_SIZE];
     strata_adoption *adoption; /* gets the counts while the file is being adopted; else NULL */
     bool follows_restore;      /* the file is read for the first time since then */
+    bool is_replayed;          /* Git has carried the edit here */
     bool is_from_other_clone;  /* a pulled commit has made the edit */
     bool is_incomplete;        /* set by the update: a part of that commit's edit was refused */
 };

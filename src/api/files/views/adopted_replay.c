@@ -381,6 +381,7 @@ static int replay_stage(struct edit_replay *r, struct st_str before, struct st_s
         r->why = "a part of an edit was not recorded, because those lines have changed meanwhile";
     ST_AUTO(st_buf_release) struct st_buf unused = st_buf_new();
     struct st_adopted_next next = {.text = &unused, .is_from_other_clone = r->is_from_other_clone};
+    next.is_replayed = true;
     code = advance(r->s, r->e, st_buf_str(&r->merged), &next);
     if (next.is_incomplete)
         r->why = "a part of a commit's edit could not be applied";

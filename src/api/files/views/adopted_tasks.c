@@ -7,7 +7,8 @@
  */
 #include "api/files/views/adopted_tasks.h"
 
-#include "api/imports/task_import.h"
+#include "api/files/views/view_task_edits.h"
+#include "api/tasks/tasks.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -99,7 +100,7 @@ static int add_tasks(strata *s, const char *path, const struct st_new_tasks *new
     struct st_str suffix = st_str_of(s->log.identity.number_suffix);
     for (size_t i = 0; i < new->count; i++)
         st_task_id_text((struct st_task_id){n.numbers[i], suffix}, entities[i]);
-    code = st_task_import_as(s, new->items, new->count, (void *)entities, &imported);
+    code = st_files_import(s, new->items, new->count, entities, &imported);
     if (code != STRATA_OK)
         return code;
 

@@ -9,6 +9,7 @@
 #include "api/files/git/file_questions.h"
 #include "api/files/views/adopted_layout.h"
 #include "api/files/views/views.h"
+#include "api/tasks/task_unclear_dependencies.h"
 
 /* The state that a restore has replaced has these tasks. If their lines stayed, the next edit would add them
  * a second time. */
@@ -39,7 +40,9 @@ static int write_version(struct st_queue_update *u, struct st_queue_file *f, boo
     for (size_t i = 0; i < f->section_count; i++)
         u->shown.has_state_sections |= f->sections[i].names_state;
 
-    int code = st_view_begin(u->s, &st_view_adopted_queue);
+    int code = all ? st_unclear_follow_deleted(u->s) : STRATA_OK;
+    if (code == STRATA_OK)
+        code = st_view_begin(u->s, &st_view_adopted_queue);
     if (code != STRATA_OK)
         return code;
     struct st_view_source source = st_view_source(u->s, u->e->view.subject);
@@ -141,7 +144,8 @@ static struct st_layout_edit edit_of(const struct st_queue_update *u, bool is_st
 {
     bool counts_from_base = u->base == &u->latest || is_stale || st_adopted_is_shared(u->s, u->e);
     if (is_known(u->base) && counts_from_base)
-        return (struct st_layout_edit){.saved = saved, .base = &u->base->file};
+        return (struct st_layout_edit){
+            .saved = saved, .base = &u->base->file, .is_typed = !u->next->is_replayed};
 
     bool is_from_elsewhere = !is_known(u->base) && u->file.marker_count > 0;
     bool is_empty = st_text_trim(st_buf_str(&u->saved), " \t\n").n == 0;

@@ -9,11 +9,16 @@
 
 #include "api/commits/git_tree.h"
 #include "api/files/git/file_questions.h"
+#include "api/files/list/linked_worktree.h"
 #include "api/files/recording/appending.h"
 #include "api/files/views/view_holds.h"
+#include "api/imports/task_import.h"
+#include "api/internal/held_tasks.h"
 #include "api/internal/saved_outcomes.h"
 #include "api/tasks/task_deleted_lines.h"
 #include "api/tasks/task_unclear_dependencies.h"
+#include "base/os/job_note.h"
+#include "engine/core/stored_phrases.h"
 
 #include <stdio.h>
 
@@ -189,6 +194,43 @@ static bool fill_item(struct task_edits *w, struct st_arena *arena, const struct
     return fill_links(w, arena, line, item);
 }
 
+/* A file does not tell its author. So its new lines count as an agent's if one works in this worktree. */
+static bool are_additions_held(strata *s)
+{
+    struct st_job_note job;
+    bool is_in_tree = st_files_is_tree_of_task(s);
+    if (!is_in_tree && !st_job_note_without_tree(s->log.dir, &job))
+        return false;
+
+    /* A worktree has the name of its task, unless it is reused. An unreadable rule holds. */
+    strata_landing_settings rule = {.size = sizeof rule};
+    int code = strata_landing_settings_get(s, is_in_tree ? s->files->agent : job.task, &rule);
+    if (code != STRATA_OK)
+        code = strata_landing_settings_get(s, NULL, &rule);
+    return code != STRATA_OK || strcmp(rule.hold_added, "yes") == 0;
+}
+
+int st_files_import(strata *s, strata_task_item *items, size_t count, void *entities,
+                    strata_task_imported *out)
+{
+    bool are_held = are_additions_held(s);
+    for (size_t i = 0; are_held && i < count; i++)
+        if (!st_task_finished(st_task_state_of(st_str_of(items[i].state))))
+            items[i].state = STRATA_STATE_ASKING;
+
+    int code = entities != NULL ? st_task_import_as(s, items, count, entities, out)
+                                : strata_task_import(s, items, count, false, out);
+    for (size_t i = 0; are_held && code == STRATA_OK && i < count; i++) {
+        char entity[ST_NUMBERED_SIZE + 1];
+        code = st_lib_begin(s);
+        if (code == STRATA_OK)
+            code = st_lib_end_with(s, st_task_keyed(s, items[i].key, entity));
+        if (code == STRATA_OK)
+            code = st_task_list_question(s, entity + 1, ST_PHRASE_ADDED, 0);
+    }
+    return code;
+}
+
 static bool is_new(const struct st_wish *x)
 {
     return x->kind == ST_WISH_ADD && x->entity.n == 0;
@@ -209,7 +251,7 @@ static int add_tasks(struct task_edits *w, size_t count)
     if (code == STRATA_OK)
         code = st_lib_end_with(s, good ? ST_OK : ST_NO_MEMORY);
     if (code == STRATA_OK)
-        code = strata_task_import(s, items, count, false, &imported);
+        code = st_files_import(s, items, count, NULL, &imported);
     if (imported.unknown > 0) {
         w->refused++;
         st_lib_notice(s, "%s: new lines name %llu task%s that %s not known", w->path,
@@ -367,6 +409,8 @@ static int grant_wishes(struct task_edits *w)
     w->has_reports_lock = lock >= 0;
     s->stays_local = true; /* any command or hook may find the edit */
     int code = carry_out(w);
+    if (code == STRATA_OK)
+        code = st_unclear_follow_deleted(s);
     s->stays_local = false;
     st_fd_close(&s->marks_fd);
     st_acting_end(&acting);

@@ -14,5 +14,8 @@ bool st_files_is_refusal(int code);
 /* Applies the task changes that an edit asks for. Reports and counts refusals (another agent's
  * claim, a cycle). After an error, some changes are missing, and the call can be repeated. */
 int st_files_wishes(strata *s, const char *path, const struct st_file_ops *ops, size_t *refused);
+/* Adds the tasks of new lines, as st_task_import_as() does. Under --hold-added, those of an agent wait for approval. */
+[[nodiscard]] int st_files_import(strata *s, strata_task_item *items, size_t count, void *entities,
+                                  strata_task_imported *out);
 
 #endif

@@ -25,6 +25,8 @@
 
 static const struct cli_option opt_clients = {
     "--clients", 0, NULL, "share the instructions, skills and memory of Claude Code and Codex", 0};
+const struct cli_option opt_no_adopt = {"--no-adopt", 0, NULL,
+                                        "share QUEUE.md as a plain note, on all machines", 0};
 static const struct cli_option opt_only_projects = {
     "--only", 0, "PLACE",
     "with --clients: share only the projects of this folder, HOST or HOST/OWNER; can be repeated",
@@ -211,6 +213,8 @@ static const char *summary_of(struct share *sh, enum share_topic topic)
     if (sh->has_clients && topic == SHARE_GIT)
         return cli_format(sh->c, "set up Git in %s, and commit none of your files",
                           share_with_tilde(sh->c, sh->root));
+    if (topic == SHARE_QUEUE)
+        return share_describe_queues(sh);
     return topic == SHARE_HOOK ? share_describe_hook(sh) : summaries[topic];
 }
 
@@ -307,6 +311,18 @@ static int ask_consent(struct share *sh)
                      "nothing was changed");
 }
 
+/* The preview has announced the adoption, so only a no prevents it. */
+static void ask_about_queue(struct share *sh)
+{
+    const char *path = json_string_value(json_array_get(sh->queues, 0));
+    if (path == NULL || sh->shared_queue != NULL || cli_given(sh->c, &opt_yes))
+        return;
+
+    (void)fprintf(stderr, "Make tasks of the lines of %s? Otherwise it stays a plain note.", path);
+    if (cli_recommend_in_time() == CLI_ANSWER_NO)
+        (void)json_array_clear(sh->queues);
+}
+
 /* The preview's repository has the shared records, so Ctrl-C must not leave it behind. */
 static int ask(struct share *sh, bool lacks_public_answer)
 {
@@ -315,6 +331,8 @@ static int ask(struct share *sh, bool lacks_public_answer)
     int status = ask_consent(sh);
     bool asks_again = status == 0 && interrupted_by == 0 && lacks_public_answer;
     bool declines = asks_again && !sync_public_ask(&sh->progress, sh->remote.public_address);
+    if (status == 0 && interrupted_by == 0 && !declines)
+        ask_about_queue(sh);
     st_on_end_signals(NULL);
     if (interrupted_by != 0)
         return 128 + interrupted_by;
@@ -660,14 +678,14 @@ static int cmd_share(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_share_commands[] = {
-    {"share", "[REMOTE|URL]", 0, 1, {&opt_dry_run, &opt_yes, &opt_public, &opt_replica_name, &opt_except, &opt_clients, &opt_only_projects},
+    {"share", "[REMOTE|URL]", 0, 1, {&opt_dry_run, &opt_yes, &opt_public, &opt_replica_name, &opt_except, &opt_no_adopt, &opt_clients, &opt_only_projects},
      "share this folder and its tasks between machines",
      "Run it in the folder on each machine, with the same private Git repository, which may be "
      "empty. The default is origin. It shows what will leave the machine, what will arrive and who "
-     "can read it, and asks once. Run it again to complete or repair the setup. `strata uninit` "
+     "can read it, and asks. Run it again to complete or repair the setup. `strata uninit` "
      "stops sharing.\n\n"
      "It creates a Git repository and a remote if they are missing, and creates or joins the "
-     "workspace. It puts the ledger on the remote, adopts QUEUE.md, and runs `track ./ --all` and "
+     "workspace. It puts the ledger on the remote, makes tasks of the lines of QUEUE.md, and runs `track ./ --all` and "
      "`sync --git-records --unit`. It turns on automatic archiving, unless an operator has set that or "
      "turned it off. It commits none of your files. Credentials, dot files, dependencies, and a "
      "client's sessions, schedules and configuration stay local.\n\n"

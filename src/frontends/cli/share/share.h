@@ -49,9 +49,10 @@ struct share {
     const char *person; /* the operator, if the ledger has to be created */
     bool is_first;      /* this run has created it, or completes the setup of the only replica */
 
-    json_t *exceptions; /* files and DIR/ below the root */
-    json_t *queues;     /* the files to adopt */
-    json_t *files;      /* see share_preview_make(); NULL: this run shares no further file */
+    json_t *exceptions;       /* files and DIR/ below the root */
+    json_t *queues;           /* the files to adopt */
+    const char *shared_queue; /* one that is a queue already; NULL: none */
+    json_t *files;            /* see share_preview_make(); NULL: this run shares no further file */
     struct sync_unit_report unit;  /* empty unless this run has added one */
     struct sync_progress progress; /* of looking, and then of the steps */
     bool sends_code;    /* this run would begin to share the sources of a code repository */
@@ -183,6 +184,8 @@ int share_preview_begin(struct share *sh);
 /* Copies what the preview has fetched into the folder's repository, so that a join need not download it again. */
 void share_preview_hand_over(struct share *sh);
 void share_preview_end(struct share *sh);
+extern const struct cli_option opt_no_adopt;
+const char *share_describe_queues(struct share *sh);
 /* Sets `queues` and `files`, which has the arrays of --json: leaves, arrives, deleted, differs, held and stays. */
 int share_preview_make(struct share *sh, bool asks_remote);
 void share_preview_put(struct share *sh);
@@ -202,6 +205,7 @@ void share_warn_of_service(struct share *sh);
 /* The question has one line for all steps of a topic. */
 enum share_topic {
     SHARE_FILES,
+    SHARE_QUEUE,
     SHARE_WORKSPACE,
     SHARE_GIT,
     SHARE_SERVICE,

@@ -41,7 +41,7 @@ struct share_survey {
     struct share *sh;
     json_t *theirs;      /* the paths of the shared files that are not compared yet, as keys */
     json_t *tracked;     /* those that this replica tracks already */
-    json_t *queues;      /* those that are a queue here or elsewhere */
+    json_t *queues;      /* true: it is a queue here or elsewhere; false: it becomes one */
     strata *replica;     /* the temporary one; NULL: the remote was not read */
     struct st_map homes; /* see st_machine_local_reason_cached() */
 };
@@ -310,6 +310,19 @@ static bool is_queue_place(const char *path)
     return false;
 }
 
+/* A file that is shared as a plain note stays one, unless its adoption has failed on this machine. */
+static bool becomes_queue(const struct share_survey *p, const char *path, bool is_there)
+{
+    if (!is_queue_place(path) || cli_given(p->sh->c, &opt_no_adopt))
+        return false;
+    if (p->sh->s == NULL)
+        return !is_there;
+
+    struct st_pathname tried = st_path_in(strata_state_dir(p->sh->s), ST_SHARE_FILE);
+    bool is_note = is_there || (st_exists(tried.text) && json_object_get(p->tracked, path) != NULL);
+    return !is_note || st_file_has_line(tried.text, path);
+}
+
 static struct st_shared_past past_of(const struct share_survey *p,
                                      const struct st_previewed_file *file)
 {
@@ -413,10 +426,10 @@ static void compare_file(void *arg, const struct st_previewed_file *file)
         return;
     }
 
-    bool is_queue = is_queue_place(file->path);
-    bool is_shared_queue = is_queue && (is_there || json_object_get(p->queues, file->path) != NULL);
-    if (is_queue)
-        (void)json_object_set_new(p->queues, file->path, json_true());
+    bool is_shared_queue = json_object_get(p->queues, file->path) != NULL;
+    bool is_queue = is_shared_queue || becomes_queue(p, file->path, is_there);
+    if (is_queue && !is_shared_queue)
+        (void)json_object_set_new(p->queues, file->path, json_false());
     struct st_shared_past past = past_of(p, file);
     if (is_there && past.has_text)
         return;
@@ -449,6 +462,8 @@ static void add_arrivals(struct share_survey *p)
             continue;
 
         (void)cli_append(p->sh->queues, json_string(*place));
+        if (json_is_true(json_object_get(p->queues, *place)))
+            p->sh->shared_queue = *place;
         if (!st_exists(st_path_in(p->sh->root, "%s", *place).text))
             (void)json_object_set_new(p->theirs, *place, json_true());
     }
@@ -574,6 +589,9 @@ int share_preview_make(struct share *sh, bool asks_remote)
         status = read_folder(&p);
     if (status == 0)
         add_arrivals(&p);
+    if (status == 0 && sh->shared_queue != NULL && cli_given(sh->c, &opt_no_adopt))
+        status = cli_error(sh->c, STRATA_CONFLICT, "nothing was changed; leave out --no-adopt",
+                           "%s is shared as a queue already", sh->shared_queue);
     if (status == 0 && p.replica != NULL)
         (void)st_left_out_each(p.replica, false, note_left_elsewhere, &p);
     return status;

@@ -404,10 +404,12 @@ static bool has_queues(struct share *sh)
     return next_queue(sh, &(size_t){0}) == NULL;
 }
 
-static const char *describe_queues(struct share *sh)
+const char *share_describe_queues(struct share *sh)
 {
-    return cli_format(sh->c, "adopt %s, and add its tasks to the workspace",
-                      next_queue(sh, &(size_t){0}));
+    const char *how = "a queue: its lines become tasks, and get numbers (unless --no-adopt)";
+    if (sh->shared_queue != NULL)
+        how = "the shared queue; lines that only this copy has become tasks";
+    return cli_format(sh->c, "rewrite %s as %s", next_queue(sh, &(size_t){0}), how);
 }
 
 /* A queue that cannot be read must not stop the rest. It is shared as text, until a later run adopts it. */
@@ -624,7 +626,7 @@ const struct share_step share_steps[] = {
     {"ledger", has_ledger, describe_ledger, create_ledger, SHARE_WORKSPACE},
     {"archive", has_archiving, describe_archiving, add_archiving, SHARE_WORKSPACE},
     {"exceptions", has_exceptions, describe_exceptions, share_exceptions_store, SHARE_FILES},
-    {"queue", has_queues, describe_queues, adopt_queues, SHARE_FILES},
+    {"queue", has_queues, share_describe_queues, adopt_queues, SHARE_QUEUE},
     {"folder", has_folder, describe_folder, track_folder, SHARE_FILES},
     {"sync", is_syncing, describe_sync, share_sync, SHARE_WORKSPACE},
     {"projects", share_has_projects, share_describe_projects, share_add_projects, SHARE_FILES},

@@ -40,6 +40,7 @@ test('share-clients-kills-search', search, args: ['env', 'KILL_SEED={seed}', bat
   env: cli_env + in_memory, depends: [programs, strata_mortal], suite: 'searches', timeout: search_timeout)
 command_tests += {'share-commits': files('share_commits.bats')}
 command_tests += {'share-mishaps': files('share_mishaps.bats')}
+command_tests += {'share-queue': files('share_queue.bats')}
 command_tests += {'share-service': files('share_service.bats')}
 command_tests += {'share-slow-line': files('share_slow_line.bats')}
 command_tests += {'holds': files('holds.bats')}

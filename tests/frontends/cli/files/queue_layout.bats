@@ -56,12 +56,34 @@ both_read() {
 
 @test "both replicas tick tasks and add the same remark, and nothing is doubled" {
     two_farms
-    sed -i -e '/ feed$/s/\[ \]/[x]/' -e '/^Ask/a Be kind.' a/QUEUE.md b/QUEUE.md
+    sed -i -e '/ feed$/s/\[ \]/[x]/' -e '/^Ask/i Be kind.' -e '/two scoops/a\  - oats' a/QUEUE.md b/QUEUE.md
     sed -i '/ water$/s/\[ \]/[x]/' a/QUEUE.md
     exchange
     same "$(text_of b)" "$(text_of a)"
     same "$(text_of a | grep . | sort | uniq -d)" ""
-    same "$(text_of a | grep -c .)" 9
+    same "$(text_of a | grep -c .)" 10
+}
+
+@test "two versions of a line of prose are a conflict of the queue's file" {
+    two_farms
+    sed -i 's/Ask first/Ask Ida/' a/QUEUE.md
+    sed -i 's/Ask first/Ask Olaf/' b/QUEUE.md
+    exchange
+    try_in 0 b pending --json
+    json '[.data.cases[] | .kind, .subject] == ["overlap", "QUEUE.md"]'
+
+    try_in 0 b resolve --file QUEUE.md --from a
+    both_read '# Farm||Ask Ida.||## Ready|- [ ] feed|  - two scoops|- [ ] water|- [ ] sweep||## Done|'
+}
+
+@test "two new sections keep their tasks" {
+    two_farms
+    printf '\n## Barn\n- [ ] muck\n' >>a/QUEUE.md
+    printf '\n## Field\n- [ ] plough\n' >>b/QUEUE.md
+    exchange
+    same "$(text_of b)" "$(text_of a)"
+    has "$(grep -A1 Barn a/QUEUE.md)" muck
+    has "$(grep -A1 Field a/QUEUE.md)" plough
 }
 
 @test "both replicas adopt one file before they sync" {
@@ -97,16 +119,15 @@ both_read() {
 @test "lines that are added to an old text follow those that it lacks" {
     two_farms
     cp b/QUEUE.md stale
-    sed -i -e '/ sweep$/a - [ ] milk' -e '/two scoops/a\  - oats' -e '/^Ask/a Be kind.' a/QUEUE.md
+    sed -i -e '/ sweep$/a - [ ] milk' -e '/two scoops/a\  - oats' a/QUEUE.md
     exchange
-    sed -i -e '/ milk$/a - [ ] shear' -e '/oats/a\  - hay' -e '/^Be kind/a Be quick.' a/QUEUE.md
+    sed -i -e '/ milk$/a - [ ] shear' -e '/oats/a\  - hay' a/QUEUE.md
     exchange
-    sed -e '/ sweep$/a - [ ] rest' -e '/two scoops/a\  - salt' -e '/^Ask/a Lock up.' stale >b/QUEUE.md
+    sed -e '/ sweep$/a - [ ] rest' -e '/two scoops/a\  - salt' stale >b/QUEUE.md
 
-    prose='Ask first.|Be kind.|Be quick.|Lock up.'
     notes='  - two scoops|  - oats|  - hay|  - salt'
     tasks='- [ ] water|- [ ] sweep|- [ ] milk|- [ ] shear|- [ ] rest'
-    both_read "# Farm||$prose||## Ready|- [ ] feed|$notes|$tasks||## Done|"
+    both_read "# Farm||Ask first.||## Ready|- [ ] feed|$notes|$tasks||## Done|"
 }
 
 @test "a checkout takes no line of another replica away" {

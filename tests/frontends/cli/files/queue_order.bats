@@ -4,6 +4,7 @@
 
 load ../../../support/helpers
 load ../../../support/sync_helpers
+load ../../../support/clock
 
 on() { "$STRATA" -C "$@"; }
 
@@ -261,6 +262,7 @@ cut_and_paste() { # cut_and_paste TITLE: in two saves, to the place after `deplo
     line=$(grep " $1$" a/QUEUE.md)
     sed -i "/ $1$/d" a/QUEUE.md
     has "$(on a list --all)" cancelled
+    run ! grep deploy <<<"$(on a ready)"
     sed -i "/ deploy$/a $line" a/QUEUE.md
 }
 
@@ -283,6 +285,54 @@ cut_and_paste() { # cut_and_paste TITLE: in two saves, to the place after `deplo
     cut_and_paste build
     ready_are a build
     graph_is a "build deploy<build"
+}
+
+@test "a deleted line frees no dependent, not even one that the other replica has added meanwhile" {
+    two_replicas
+    append a '[seq:142] [depends:141] build'
+    append b '[depends:141] test'
+    sed -i '/ plan$/d' a/QUEUE.md
+    exchange
+    ready_are a ""
+    ready_are b ""
+    has "$(on b pending)" "task 142 waits for 141, which is deleted"
+
+    on a dep remove 142 141
+    ready_are a build
+    on a reopen 141
+    on a cancel 141
+    exchange
+    ready_are b "build test"
+    pending_are b ""
+}
+
+@test "a line that comes back with other words is waited for" {
+    one_replica
+    append a '[seq:142] [depends:141] build'
+    sed -i '/ plan$/d' a/QUEUE.md
+    ready_are a ""
+    append a '- [ ] [seq:141] draft it all'
+    ready_are a "draft it all"
+    graph_is a "build<draft it all draft it all plan"
+}
+
+@test "begun work is not handed out, and is pending only once another task has waited for two days" {
+    use_fake_clock
+    clones a
+    adopt a '## Ready' '- [ ] [depends:2] paint' '## In Progress' '- [ ] [seq:2] build' '- [ ] [seq:3] tidy'
+    ready_are a ""
+    pass_time $((47 * 3600))
+    run ! grep task <<<"$(on a pending)"
+
+    pass_time $((2 * 3600))
+    on a add sweep --after 3
+    same "$(on a pending | grep '^task')" 'task 2 "build" (in_progress): another task has waited for it for two days'
+}
+
+@test "a line that gets a remark 'Blocked:' is put on hold" {
+    one_replica
+    sed -i 's/ plan$/ plan, blocked: no paper/' a/QUEUE.md
+    ready_are a ""
 }
 
 @test "an older text with the line of a cancelled task reopens nothing" {
