@@ -44,6 +44,7 @@ test('share-clients-kills-search', search, args: ['env', 'KILL_SEED={seed}', bat
 command_tests += {'share-commits': files('share_commits.bats')}
 command_tests += {'share-machines': files('share_machines.bats')}
 command_tests += {'share-mishaps': files('share_mishaps.bats')}
+command_tests += {'share-queue': files('share_queue.bats')}
 command_tests += {'share-service': files('share_service.bats')}
 command_tests += {'share-slow-line': files('share_slow_line.bats')}
 command_tests += {'holds': files('holds.bats')}
