@@ -11,6 +11,7 @@
 #include "api/files/removals/removal_review.h"
 #include "api/files/rules/candidates.h"
 #include "api/files/update/locking.h"
+#include "api/files/views/adopted_layout.h"
 #include "api/internal/saved_outcomes.h"
 #include "api/taking_back/undo.h"
 
@@ -118,25 +119,32 @@ static int take_back_value(struct st_taking *u, const struct st_taken_target *t)
     return code == STRATA_OK && is_news ? u->request->visit(u->request->arg, &item) : code;
 }
 
-static int take_back_values(struct st_taking *u)
+/* Takes back the lines of this queue. NULL: the tasks and all other attributes. */
+static int take_back_values(struct st_taking *u, const struct st_map_entry *layout)
 {
-    int code = st_targets_plan_tasks(u);
+    const struct st_file_entry *queue =
+        layout != NULL ? &u->s->files->registry.list[layout->value - 1] : NULL;
+    int code = queue != NULL ? st_targets_keep_headings(u, queue) : st_targets_plan_tasks(u);
     struct st_taken_target *end = u->targets + u->count;
-    for (size_t i = 0; code == STRATA_OK && i < u->map.count; i++)
-        if (u->map.list[i].scope == ST_OF_LAYOUT)
-            code =
-                st_targets_keep_headings(u, &u->s->files->registry.list[u->map.list[i].value - 1]);
-    for (struct st_taken_target *t = u->targets; code == STRATA_OK && t < end; t++)
-        if (t->attribute[0] != '\0' && t->first_ms != 0)
+    for (struct st_taken_target *t = u->targets; code == STRATA_OK && t < end; t++) {
+        bool is_line = strcmp(t->entity, ST_LAYOUT_ENTITY) == 0;
+        bool is_due = queue == NULL
+                          ? !is_line
+                          : is_line && st_text_starts(st_str_of(t->attribute), layout->text.p);
+        if (is_due && t->attribute[0] != '\0' && t->first_ms != 0)
             code = take_back_value(u, t);
+    }
     for (struct st_taken_target *t = u->targets; code == STRATA_OK && t < end; t++)
-        if (st_target_is_whole(t, ST_ENTITY_NUMBERED))
+        if (queue == NULL && st_target_is_whole(t, ST_ENTITY_NUMBERED))
             code = st_take_back_task(u, t);
 
     if (code == STRATA_OK && (u->failed || u->map.failed))
         return st_lib_no_memory(u->s);
-    bool writes = code == STRATA_OK && u->ops.count > 0 && !u->request->is_dry_run;
-    return writes ? st_files_write(u->s, &u->ops) : code;
+    ST_AUTO(st_file_ops_release) struct st_file_ops ops = u->ops;
+    u->ops = (struct st_file_ops){0};
+    if (code != STRATA_OK || ops.count == 0 || u->request->is_dry_run)
+        return code;
+    return queue != NULL ? st_adopted_layout_write(u->s, queue, &ops) : st_files_write(u->s, &ops);
 }
 
 static int take_back_files(struct st_taking *u)
@@ -176,7 +184,10 @@ static int take_back(struct st_taking *u, uint64_t *end)
     st_removals_are_ordered(u->s);
     code = st_targets_find(u, *end);
     if (code == STRATA_OK)
-        code = take_back_values(u);
+        code = take_back_values(u, NULL);
+    for (size_t i = 0; code == STRATA_OK && i < u->map.count; i++)
+        if (u->map.list[i].scope == ST_OF_LAYOUT)
+            code = take_back_values(u, &u->map.list[i]);
     return code == STRATA_OK && !u->request->only_queues ? take_back_files(u) : code;
 }
 

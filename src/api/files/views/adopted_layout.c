@@ -155,6 +155,46 @@ int st_adopted_layout_record(strata *s, const struct st_file_entry *e, struct st
     return code == STRATA_OK && ops.count > 0 ? st_files_append(s, &ops, &written) : code;
 }
 
+/* The prose of the layout alone, whatever the merged one has lost. */
+static int read_own_prose(strata *s, const struct st_file_entry *e, struct layout_read *r,
+                          struct st_str *shown, struct st_str *own)
+{
+    int code = begin_layout_read(s, e, NULL, r);
+    if (code != STRATA_OK)
+        return code;
+
+    *shown = prose_of(r, NULL);
+    r->shown.count = 0;
+    for (size_t i = 0; i < r->layout.lines.count; i++) {
+        struct st_layout_line line = r->layout.lines.list[i];
+        line.is_hidden = line.original != i;
+        st_layout_lines_add(&r->call, &r->shown, line);
+    }
+    *own = prose_of(r, NULL);
+    return st_lib_end_with(s, r->call.code);
+}
+
+int st_adopted_layout_write(strata *s, const struct st_file_entry *e, const struct st_file_ops *ops)
+{
+    struct st_str shown, base, ignored, saved;
+    ST_AUTO(layout_read_release) struct layout_read before;
+    int code = read_own_prose(s, e, &before, &shown, &base);
+    if (code == STRATA_OK)
+        code = st_files_write(s, ops);
+    if (code != STRATA_OK || !st_format_is_current(s))
+        return code;
+
+    ST_AUTO(layout_read_release) struct layout_read after;
+    code = read_own_prose(s, e, &after, &ignored, &saved);
+    if (code != STRATA_OK || st_str_equal(base, saved))
+        return code;
+
+    code = st_tracked_record_lines(&after.prose, shown, ST_ACTION_RECORD, ST_BASE_CURRENT, 0);
+    struct st_file_order order = {ST_ACTION_RECORD,
+                                  .base = {ST_BASE_GIT, .is_known = true, .own_text = base}};
+    return code == STRATA_OK ? st_tracked_record_order(&after.prose, saved, &order) : code;
+}
+
 /* If `lacks` is not NULL and the layout lacks some of `local`, it only reports that. */
 static int compose_once(strata *s, const struct st_file_entry *e, const struct st_queue_file *local,
                         bool *lacks, struct st_queue_version *out)
