@@ -124,7 +124,7 @@ static int take_back_values(struct st_taking *u, const struct st_map_entry *layo
 {
     const struct st_file_entry *queue =
         layout != NULL ? &u->s->files->registry.list[layout->value - 1] : NULL;
-    int code = queue != NULL ? st_targets_keep_headings(u, queue) : st_targets_plan_tasks(u);
+    int code = queue != NULL ? st_taking_keep_headings(u, queue) : st_taking_plan_tasks(u);
     struct st_taken_target *end = u->targets + u->count;
     for (struct st_taken_target *t = u->targets; code == STRATA_OK && t < end; t++) {
         bool is_line = strcmp(t->entity, ST_LAYOUT_ENTITY) == 0;
@@ -151,7 +151,7 @@ static int take_back_files(struct st_taking *u)
 {
     /* An archive may be moved away, or lack dropped versions. Then only the files know of their changes. */
     bool is_archived = u->request->since_ms <= st_index_base(u->s->index).until_ms;
-    int code = is_archived ? st_shared_file_each(u->s, NULL, st_targets_add_file, u) : STRATA_OK;
+    int code = is_archived ? st_shared_file_each(u->s, NULL, st_taking_add_file, u) : STRATA_OK;
     if (code != STRATA_OK)
         return code;
 
@@ -182,7 +182,7 @@ static int take_back(struct st_taking *u, uint64_t *end)
         return code;
 
     st_removals_are_ordered(u->s);
-    code = st_targets_find(u, *end);
+    code = st_taking_find_targets(u, *end);
     if (code == STRATA_OK)
         code = take_back_values(u, NULL);
     for (size_t i = 0; code == STRATA_OK && i < u->map.count; i++)

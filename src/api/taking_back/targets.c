@@ -200,7 +200,7 @@ int st_own_times_note(void *arg, const strata_event *e)
     return STRATA_OK;
 }
 
-int st_targets_find(struct st_taking *u, uint64_t end)
+int st_taking_find_targets(struct st_taking *u, uint64_t end)
 {
     int code = st_git_users_read(u->s, &u->users);
     uint64_t after = end;
@@ -220,7 +220,7 @@ bool st_target_is_overwritten(const struct st_taken_target *t)
     return t->other_ms >= t->last_ms;
 }
 
-int st_targets_add_file(void *arg, const struct st_shared_file *file)
+int st_taking_add_file(void *arg, const struct st_shared_file *file)
 {
     struct st_taking *u = arg;
     char entity[ST_NAME_SIZE_MAX + 1];

@@ -96,7 +96,7 @@ static bool is_needed(struct st_taking *u, const struct st_taken_target *task,
     return false;
 }
 
-int st_targets_plan_tasks(struct st_taking *u)
+int st_taking_plan_tasks(struct st_taking *u)
 {
     int code = STRATA_OK;
     for (struct st_taken_target *t = u->targets; code == STRATA_OK && t < u->targets + u->count;
@@ -214,7 +214,7 @@ static void keep_heading(struct st_taking *u, const struct st_layout_lines *line
     }
 }
 
-int st_targets_keep_headings(struct st_taking *u, const struct st_file_entry *queue)
+int st_taking_keep_headings(struct st_taking *u, const struct st_file_entry *queue)
 {
     int code = st_lib_begin(u->s);
     if (code != STRATA_OK)

@@ -53,13 +53,13 @@ bool st_taking_covers(const struct st_taking *u, const char *path);
 bool st_belongs_to_state(const char *attribute);
 int st_taking_find_places(struct st_taking *u);
 /* What arrived before a record of this replica is older than that. So the search goes back to such a record. */
-int st_targets_find(struct st_taking *u, uint64_t end);
+int st_taking_find_targets(struct st_taking *u, uint64_t end);
 int st_own_times_note(void *arg, const strata_event *e);
-int st_targets_add_file(void *arg, const struct st_shared_file *file);
+int st_taking_add_file(void *arg, const struct st_shared_file *file);
 
 /* tasks.c */
-int st_targets_plan_tasks(struct st_taking *u);
-int st_targets_keep_headings(struct st_taking *u, const struct st_file_entry *queue);
+int st_taking_plan_tasks(struct st_taking *u);
+int st_taking_keep_headings(struct st_taking *u, const struct st_file_entry *queue);
 /* The line of a task is named "QUEUE task ID". If the task stays as it is, so does its place. */
 bool st_is_place_of_kept_task(struct st_taking *u, const char *attribute);
 int st_take_back_field(struct st_taking *u, const struct st_taken_target *t);
