@@ -119,32 +119,51 @@ static int take_back_value(struct st_taking *u, const struct st_taken_target *t)
     return code == STRATA_OK && is_news ? u->request->visit(u->request->arg, &item) : code;
 }
 
-/* Takes back the lines of this queue. NULL: the tasks and all other attributes. */
-static int take_back_values(struct st_taking *u, const struct st_map_entry *layout)
+/* Collects the lines of this layout. NULL: all other attributes. */
+static int take_back_values(struct st_taking *u, const char *layout)
 {
-    const struct st_file_entry *queue =
-        layout != NULL ? &u->s->files->registry.list[layout->value - 1] : NULL;
-    int code = queue != NULL ? st_taking_keep_headings(u, queue) : st_taking_plan_tasks(u);
-    struct st_taken_target *end = u->targets + u->count;
-    for (struct st_taken_target *t = u->targets; code == STRATA_OK && t < end; t++) {
+    int code = STRATA_OK;
+    for (struct st_taken_target *t = u->targets; code == STRATA_OK && t < u->targets + u->count;
+         t++) {
         bool is_line = strcmp(t->entity, ST_LAYOUT_ENTITY) == 0;
-        bool is_due = queue == NULL
-                          ? !is_line
-                          : is_line && st_text_starts(st_str_of(t->attribute), layout->text.p);
+        bool is_of_layout =
+            is_line && layout != NULL && st_text_starts(st_str_of(t->attribute), layout);
+        bool is_due = layout != NULL ? is_of_layout : !is_line;
         if (is_due && t->attribute[0] != '\0' && t->first_ms != 0)
             code = take_back_value(u, t);
     }
-    for (struct st_taken_target *t = u->targets; code == STRATA_OK && t < end; t++)
-        if (queue == NULL && st_target_is_whole(t, ST_ENTITY_NUMBERED))
-            code = st_take_back_task(u, t);
+    return code;
+}
 
-    if (code == STRATA_OK && (u->failed || u->map.failed))
-        return st_lib_no_memory(u->s);
+static int write_collected(struct st_taking *u, const struct st_file_entry *queue)
+{
     ST_AUTO(st_file_ops_release) struct st_file_ops ops = u->ops;
     u->ops = (struct st_file_ops){0};
-    if (code != STRATA_OK || ops.count == 0 || u->request->is_dry_run)
-        return code;
+    if (u->failed || u->map.failed)
+        return st_lib_no_memory(u->s);
+    if (ops.count == 0 || u->request->is_dry_run)
+        return STRATA_OK;
     return queue != NULL ? st_adopted_layout_write(u->s, queue, &ops) : st_files_write(u->s, &ops);
+}
+
+static int take_back_tasks_and_facts(struct st_taking *u)
+{
+    int code = st_taking_plan_tasks(u);
+    if (code == STRATA_OK)
+        code = take_back_values(u, NULL);
+    for (size_t i = 0; code == STRATA_OK && i < u->count; i++)
+        if (st_target_is_whole(&u->targets[i], ST_ENTITY_NUMBERED))
+            code = st_take_back_task(u, &u->targets[i]);
+    return code == STRATA_OK ? write_collected(u, NULL) : code;
+}
+
+static int take_back_layout(struct st_taking *u, const struct st_map_entry *layout)
+{
+    const struct st_file_entry *queue = &u->s->files->registry.list[layout->value - 1];
+    int code = st_taking_keep_headings(u, queue);
+    if (code == STRATA_OK)
+        code = take_back_values(u, layout->text.p);
+    return code == STRATA_OK ? write_collected(u, queue) : code;
 }
 
 static int take_back_files(struct st_taking *u)
@@ -184,10 +203,10 @@ static int take_back(struct st_taking *u, uint64_t *end)
     st_removals_are_ordered(u->s);
     code = st_taking_find_targets(u, *end);
     if (code == STRATA_OK)
-        code = take_back_values(u, NULL);
+        code = take_back_tasks_and_facts(u);
     for (size_t i = 0; code == STRATA_OK && i < u->map.count; i++)
         if (u->map.list[i].scope == ST_OF_LAYOUT)
-            code = take_back_values(u, &u->map.list[i]);
+            code = take_back_layout(u, &u->map.list[i]);
     return code == STRATA_OK && !u->request->only_queues ? take_back_files(u) : code;
 }
 

@@ -6,7 +6,7 @@
 #include "api/internal/taking_back.h"
 #include "api/tasks/tasks.h"
 
-/* The scopes of the map. A target has its index there, plus one. */
+/* The scopes of the map. A target has its index there, plus one, and a layout that of its queue's entry. */
 enum { ST_OF_TARGET, ST_OF_PLACE, ST_OF_CHANNEL, ST_OF_LAYOUT };
 
 struct st_taken_target {

@@ -263,3 +263,18 @@ alone() { # a workspace without a remote, whose folder is tracked
     try 0 -C a revert --by b --since 1h --json
     json '.data.files == []'
 }
+
+@test "prose and deleted lines of the queue return, and the prose of another stays" {
+    put a/QUEUE.md '# Queue' '' 'Ask first.' '' 'Be brief.' '' '## Home' '- [ ] feeds' '' '## Work' '- [ ] mail' '  - to Ida'
+    create
+    join
+    cp a/QUEUE.md queue
+    sed -i 's/Ask first/Never ask/; /## Work/,/Ida/d' b/QUEUE.md
+    syncs b a
+    sed -i 's/Be brief/Be kind/' queue a/QUEUE.md
+
+    try 0 -C a revert --by b --since 1h
+    syncs a b
+    diff -I strata:queue queue b/QUEUE.md
+    nothing_is_pending b
+}
