@@ -92,14 +92,14 @@ bool st_job_note_of_caller(const char *state_dir, const char *agent, struct st_j
            st_job_note_of_agent(state_dir, getenv("STRATA_AGENT"), out);
 }
 
-struct note_search {
+struct job_note_search {
     const char *state_dir;
     struct st_job_note *out;
 };
 
 static int find_without_tree(void *arg, const char *name)
 {
-    const struct note_search *search = arg;
+    const struct job_note_search *search = arg;
     struct st_str agent = st_str_of(name);
     return st_take_text(&agent, "note-") &&
            read_note(path_of(search->state_dir, agent).text, search->out) && !search->out->has_tree;
@@ -109,7 +109,7 @@ bool st_job_note_without_tree(const char *state_dir, struct st_job_note *out)
 {
     const struct st_env *env = st_env_posix();
     return env->list(env->ctx, st_path_in(state_dir, "work").text, find_without_tree,
-                     &(struct note_search){state_dir, out}) > 0;
+                     &(struct job_note_search){state_dir, out}) > 0;
 }
 
 bool st_job_note_names_job(const char *state_dir, const char *agent)
