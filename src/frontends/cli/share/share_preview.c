@@ -7,6 +7,7 @@
 #include "frontends/cli/share/share.h"
 
 #include "api/commits/git_tips.h"
+#include "api/internal/file_history.h"
 #include "api/internal/front_files.h"
 #include "api/internal/front_links.h"
 #include "api/internal/front_sharing.h"
@@ -319,24 +320,24 @@ static void add_file(struct share_survey *p, const char *list, const char *path,
     out_need_memory(json_array_insert_new(files, place, entry) == 0);
 }
 
-static bool is_queue_place(const char *path)
+static bool may_adopt(const struct share_survey *p, const char *path)
 {
     for (const char *const *place = queue_places; *place != NULL; place++)
         if (strcmp(path, *place) == 0)
-            return true;
+            return !cli_given(p->sh->c, &opt_no_adopt);
     return false;
 }
 
 /* A file that is shared as a plain note stays one, unless its adoption has failed on this machine. */
 static bool becomes_queue(const struct share_survey *p, const char *path, bool is_there)
 {
-    if (!is_queue_place(path) || cli_given(p->sh->c, &opt_no_adopt))
+    if (!may_adopt(p, path))
         return false;
     if (p->sh->s == NULL)
         return !is_there;
 
     struct st_pathname tried = st_path_in(strata_state_dir(p->sh->s), ST_SHARE_FILE);
-    bool is_note = is_there || (st_exists(tried.text) && json_object_get(p->tracked, path) != NULL);
+    bool is_note = is_there || (st_exists(tried.text) && st_path_has_history(p->sh->s, path));
     return !is_note || st_file_has_line(tried.text, path);
 }
 
@@ -451,7 +452,7 @@ static void compare_file(void *arg, const struct st_previewed_file *file)
     if (is_there && past.has_text)
         return;
 
-    if (is_shared_queue)
+    if (is_shared_queue || (is_there && may_adopt(p, file->path)))
         check_joining_queue(p->sh, file);
 
     /* A queue and a file that is tracked already are merged as usual. */

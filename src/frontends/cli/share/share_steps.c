@@ -408,7 +408,7 @@ const char *share_describe_queues(struct share *sh)
 {
     const char *how = "a queue: its lines become tasks, and get numbers (unless --no-adopt)";
     if (sh->shared_queue != NULL)
-        how = "the shared queue; lines that only this copy has become tasks";
+        how = "the shared queue; its new lines become tasks";
     return cli_format(sh->c, "rewrite %s as %s", next_queue(sh, &(size_t){0}), how);
 }
 
