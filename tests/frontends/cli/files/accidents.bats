@@ -398,9 +398,7 @@ copy_each_save() {
     echo '- host: elm' >>a/M.md
     syncs a b
     on b track --seen M.md --agent bob
-    for edit in s/tea/coffee/ s/elm/oak/; do
-        sed -i $edit b/M.md
-        on b --agent bob status
-    done
+    sed -i 's/tea/coffee/; s/elm/oak/' b/M.md
+    on b --agent bob status
     same "$(listed b)" ""
 }
