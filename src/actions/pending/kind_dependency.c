@@ -99,7 +99,8 @@ static int add_entry(struct case_search *all, const char *entry, uint64_t since_
     json_auto_t *fits = linked_fits(&t, u.fits);
     bool is_missing = u.fits.n == 0;
     bool is_unclear = is_missing || json_array_size(fits) > 1;
-    if (!is_unclear || t.finished || json_object_get(listed, t.id) != NULL)
+    bool may_start = !t.finished && strata_task_stage(&t) != STRATA_STAGE_HELD;
+    if (!is_unclear || !may_start || json_object_get(listed, t.id) != NULL)
         return STRATA_OK;
 
     (void)json_object_set_new(listed, t.id, json_true());

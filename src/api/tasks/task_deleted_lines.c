@@ -20,8 +20,7 @@ bool st_reason_is_deleted_line(struct st_str reason)
     return reason.n >= size && memcmp(reason.p + reason.n - size, ST_LINE_DELETED, size) == 0;
 }
 
-/* Replaces a task by its group, in a read of its own. False: it has none. */
-static bool go_to_group(strata *s, char entity[ST_NUMBERED_SIZE + 1])
+bool st_task_go_to_group(strata *s, char entity[ST_NUMBERED_SIZE + 1])
 {
     if (st_lib_begin(s) != STRATA_OK)
         return false;
@@ -42,7 +41,7 @@ const struct st_held_one *st_task_holder_within(strata *s, const char *entity)
         char outer[ST_NUMBERED_SIZE + 1];
         strcpy(outer, s->held.list[i].entity);
         for (int depth = 0; depth < ST_GROUP_DEPTH_MAX && strcmp(outer, entity) != 0; depth++)
-            if (!go_to_group(s, outer))
+            if (!st_task_go_to_group(s, outer))
                 break;
         if (strcmp(outer, entity) == 0)
             return &s->held.list[i];
@@ -163,7 +162,7 @@ static int restore_with_groups(strata *s, const char *claimed)
     char entity[ST_NUMBERED_SIZE + 1];
     strcpy(entity, claimed);
     int code = restore(s, entity, true);
-    while (code == STRATA_OK && go_to_group(s, entity))
+    while (code == STRATA_OK && st_task_go_to_group(s, entity))
         code = restore(s, entity, true);
     return code == STRATA_EXISTS ? STRATA_OK : code;
 }

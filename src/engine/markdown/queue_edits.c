@@ -181,6 +181,8 @@ static void apply_changed(struct st_view_call *c, const struct st_edit *e,
         write_state(&q, st_queue_word_of(after, &q.before));
     } else if (!was_finished && !q.now.finished) {
         write_state(&q, ST_STR("cancelled"));
+        if (e->held.n > 0) /* Strata has put its line back meanwhile */
+            write_field(&q, "unlisted", ST_STR(""), ST_STR("yes"));
     } else if (was_finished && q.now.finished && !q.now.unlisted) {
         write_field(&q, "unlisted", ST_STR(""), ST_STR("yes"));
     }

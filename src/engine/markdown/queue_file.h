@@ -47,12 +47,14 @@ struct st_file_line {
     struct st_str text;
     const struct st_md_line *read; /* NULL: it is blank or foreign */
     enum st_line_part part;
-    size_t task; /* to which it belongs, from 1; 0: none */
+    size_t task;     /* to which it belongs, from 1; 0: none */
+    bool is_missing; /* in a base: a task whose removal an operator must confirm, or its heading */
 };
 
 /* The lines below a heading that is no task. Section 0 has the lines before the first heading. */
 struct st_file_section {
     struct st_str words; /* of the heading */
+    size_t line;
     uint32_t level;
     size_t outer;      /* the section that contains it */
     const char *state; /* that its heading names, or else an outer one; NULL: none */
@@ -93,6 +95,7 @@ struct st_queue_file {
     char name[ST_BLOCK_HASH_SIZE]; /* in its first marker; "": none */
     uint64_t version;
     size_t conflict_line; /* of a conflict marker of Git, from 1; 0: none */
+    bool is_typed;        /* the caller knows that no merge has made it */
 };
 
 /* ST_OK or ST_NO_MEMORY. Release *out in both cases. */
@@ -214,14 +217,14 @@ void st_queue_file_new_tasks(struct st_view_call *c, struct st_queue_file *f,
 enum st_code st_queue_file_write(const struct st_view_source *src, struct st_queue_file *f,
                                  uint64_t version, bool all, struct st_rendering *out,
                                  struct st_str *text);
-/* Adds a task's line with its dots to a version that is being made. False: there is no such task. */
+/* Adds a task's line with its dots to a version that is being made. False: there is no such task, or it is removed. */
 bool st_queue_file_add_task(struct st_view_call *c, struct st_str number, struct st_rendering *out,
                             struct st_queue_task *task);
 /* Whether a task in this state may stand in a section with that state, which may be NULL. */
 bool st_queue_section_fits(struct st_str task_state, const char *section_state);
 
-/* Appends the text of `f` with the lines that `latest` has gained since `base`. *count is how many
- * of them are prose or notes. */
+/* Appends the text of `f` with the lines that `latest` has gained since `base`, or that are missing from
+ * that. *count is how many of them are prose or notes. */
 enum st_code st_queue_file_restore(const struct st_queue_file *f, const struct st_queue_file *base,
                                    const struct st_queue_file *latest, struct st_buf *out,
                                    size_t *count);

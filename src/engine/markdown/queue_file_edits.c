@@ -9,7 +9,7 @@
 #include "engine/causal/task.h"
 #include "engine/markdown/queue_file.h"
 
-enum scope { OLD_TEXT, OLD_NESTED, OLD_HEADING, HEADING, CHOSEN };
+enum scope { OLD_TEXT, OLD_NESTED, OLD_COPY, OLD_HEADING, HEADING, CHOSEN };
 
 struct file_comparison {
     struct st_queue_file *f;
@@ -82,7 +82,13 @@ static const char *state_moved_to(const struct file_comparison *c, const struct 
     const struct st_file_section *from = &c->base->file.sections[shown->section];
     const char *state = c->f->sections[task->section].state;
     bool heading_gone = !st_map_get(&c->seen, HEADING, from->words);
-    if (heading_gone || st_str_equal(st_str_of(state), st_str_of(from->state)))
+
+    /* A subtask stands with its task, so that section may say nothing about it. */
+    struct st_str was = st_str_of(shown->planned->item.state);
+    bool has_own_state =
+        st_task_state_of(was) != ST_TASK_OPEN && !st_queue_section_fits(was, from->state);
+    bool is_carried = task->listed->parent != 0 && has_own_state;
+    if (heading_gone || is_carried || st_str_equal(st_str_of(state), st_str_of(from->state)))
         return NULL;
     return state;
 }
@@ -100,6 +106,8 @@ static bool has_same_title(const struct file_comparison *c, const struct st_file
 static int rank(const struct file_comparison *c, const struct st_file_task *task,
                 const struct st_file_task *shown)
 {
+    if (st_map_get(&c->seen, OLD_COPY, c->f->lines[task->line].text))
+        return -1;
     if (!has_same_title(c, task, shown))
         return 0;
     bool unchanged =
@@ -111,6 +119,11 @@ static int rank(const struct file_comparison *c, const struct st_file_task *task
 
 static void choose_lines(struct file_comparison *c)
 {
+    const struct st_queue_file *base = &c->base->file;
+    for (size_t i = 0; i < base->task_count; i++)
+        if (base->tasks[i].fate != ST_FATE_KNOWN)
+            *st_map_at(&c->seen, OLD_COPY, base->lines[base->tasks[i].line].text) = true;
+
     for (size_t i = 0; i < c->f->task_count; i++) {
         const struct st_file_task *task = &c->f->tasks[i];
         const struct st_file_task *shown = st_queue_version_task(c->base, task->seq);
@@ -149,8 +162,9 @@ static bool is_chosen(struct file_comparison *c, size_t i)
     if (chosen == 0 || chosen == i + 1)
         return true;
 
+    /* An author who has copied a line may delete either one next, so both stay. */
     if (has_same_title(c, task, &c->f->tasks[chosen - 1]))
-        task->fate = ST_FATE_DOUBLE;
+        task->fate = c->f->is_typed ? ST_FATE_TEXT : ST_FATE_DOUBLE;
     else if (task->planned->item.key != NULL)
         task->fate = ST_FATE_NEW;
     return false;
@@ -167,16 +181,6 @@ static void add_without_comments(struct st_buf *out, struct st_str text)
         text = rest;
     }
     st_buf_add_str(out, text);
-}
-
-/* An author who writes a line without its box leaves the state as it was. */
-static struct st_str box_of(const struct st_queue_file *f, const struct st_file_task *task,
-                            const struct st_file_task *shown)
-{
-    const char *box = st_queue_file_box(f, task);
-    if (box == NULL && shown != NULL)
-        box = shown->listed->box;
-    return st_str_of(box != NULL ? box : "open");
 }
 
 /* Line i + 1 of the block is task i. A line that says what it said before is given as it was
@@ -201,8 +205,9 @@ static void list_as_block(struct file_comparison *c, struct st_buf *block)
         } else if (line != 0 && is_one_line && is_unchanged(c->f, task, &c->base->file, before)) {
             st_buf_add_str(block, st_rendering_line(shown, line - 1));
         } else {
+            const char *state = st_queue_file_box(c->f, task);
             struct st_task_line box = {0};
-            st_task_line_set_state(&box, box_of(c->f, task, before));
+            st_task_line_set_state(&box, st_str_of(state != NULL ? state : "open"));
             st_buf_printf(block, "- [%c] ", box.box);
             add_without_comments(block, task->listed->fields[ST_FIELD_TITLE]);
         }
@@ -289,6 +294,32 @@ static void apply_depends(struct file_comparison *c, struct st_file_task *task, 
     line->depends = st_md_keep(c->md, &depends);
 }
 
+/* Whether the task's field or remark has a name for the dependency that its tag calls `id`. */
+static bool is_remarked(struct file_comparison *c, const struct st_listed *task, struct st_str id)
+{
+    const struct st_file_task *other = st_queue_version_task(c->base, id);
+    struct st_str title = other != NULL ? st_str_of(other->planned->item.title) : id;
+    struct st_str names = st_word_names(c->md, task->fields[ST_FIELD_DEPENDS]);
+    return st_queue_lists(names, id) || st_queue_lists(names, title) ||
+           st_queue_lists(names, st_word_label(title));
+}
+
+/* Strata has made a tag of a remark such as "(needs: a key)", so the two end together. */
+static void end_remarked_depends(struct file_comparison *c, const struct st_listed *now,
+                                 const struct st_listed *before, struct st_task_line *line)
+{
+    bool is_same = st_str_equal(now->fields[ST_FIELD_DEPENDS], before->fields[ST_FIELD_DEPENDS]);
+    bool may_be_of_heading = before->shared_depends != NULL;
+    if (is_same || may_be_of_heading || c->f->marker_count == 0)
+        return;
+
+    struct st_buf depends = st_buf_new();
+    for (struct st_str rest = line->depends, id; st_task_line_next(&rest, &id);)
+        if (!is_remarked(c, before, id) || is_remarked(c, now, id))
+            st_buf_printf(&depends, "%s%.*s", depends.n > 0 ? "," : "", (int)id.n, id.p);
+    line->depends = st_md_keep(c->md, &depends);
+}
+
 static void apply_fields(struct file_comparison *c, struct st_file_task *task,
                          const struct st_listed *changed, struct st_task_line *line)
 {
@@ -346,8 +377,15 @@ static void complete_edit(struct file_comparison *c, struct st_edit *edit, struc
         !st_task_line_parse(edit->after, &text, &line))
         return;
 
-    struct st_listed changed =
-        changed_fields(task->listed, st_queue_version_task(c->base, task->number)->listed);
+    /* An author who writes a line without its box leaves the state as it was. */
+    if (st_queue_file_box(c->f, task) == NULL) {
+        line.box = before.box;
+        line.state = line.state.n > 0 || task->seq.n > 0 ? line.state : before.state;
+    }
+
+    const struct st_listed *shown = st_queue_version_task(c->base, task->number)->listed;
+    struct st_listed changed = changed_fields(task->listed, shown);
+    end_remarked_depends(c, task->listed, shown, &line);
     apply_fields(c, task, &changed, &line);
     apply_state(c, task, changed.fields[ST_FIELD_STATUS], &before, &line);
 
@@ -371,6 +409,16 @@ static void mark_new(struct file_comparison *c, struct st_file_task *task)
     task->stray = st_map_get(&c->seen, OLD_HEADING, heading) == WITHOUT_TASKS;
 }
 
+static void mark_missing(struct st_queue_version *base, struct st_str line)
+{
+    struct st_str number = ST_STR("");
+    st_task_line_seq(line, &number);
+    const struct st_file_task *task = st_queue_version_task(base, number);
+    base->file.lines[task->line].is_missing = true;
+    for (size_t i = task->section; i != 0; i = base->file.sections[i].outer)
+        base->file.lines[base->file.sections[i].line].is_missing = true;
+}
+
 /* The edits keep only what concerns the shown tasks. */
 static void sort_edits(struct file_comparison *c, struct st_edits *edits)
 {
@@ -389,6 +437,8 @@ static void sort_edits(struct file_comparison *c, struct st_edits *edits)
         }
         if (edit.number != 0)
             complete_edit(c, &edit, &edits->md);
+        if (edit.held.n > 0)
+            mark_missing(c->base, edit.before);
         edits->changes += edit.kind != ST_EDIT_KEPT;
         edits->list[count++] = edit;
     }

@@ -174,7 +174,7 @@ static bool reopen_if_pasted_back(struct sorting *s, const struct st_file_task *
         state = ST_STR("open");
 
     bool is_back = s->origin.is_latest && task->fate == ST_FATE_KNOWN;
-    if (!is_back || st_task_finished(st_task_state_of(state)))
+    if (!is_back || st_task_state_of(state) == ST_TASK_CANCELLED)
         return false;
 
     st_view_wish_add(s->call,

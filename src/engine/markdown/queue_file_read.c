@@ -178,6 +178,7 @@ static bool begin_section(struct st_queue_file *f, const struct st_md_line *head
     const char *state = st_word_known_state(words);
     return add_section(f, (struct st_file_section){
                               .words = words,
+                              .line = heading->number - 1,
                               .level = heading->level,
                               .outer = outer,
                               .state = state != NULL ? state : f->sections[outer].state,

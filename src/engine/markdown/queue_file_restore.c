@@ -30,7 +30,9 @@ static void count_lines(const struct st_queue_file *f, enum side side, struct st
                         struct st_buf *identities)
 {
     for (size_t i = 0; i < f->line_count; i++) {
-        ++*st_map_at(counts, side, identity(f, i));
+        size_t first = f->lines[i].task != 0 ? f->tasks[f->lines[i].task - 1].line : i;
+        if (side != BASE || !f->lines[first].is_missing)
+            ++*st_map_at(counts, side, identity(f, i));
         if (identities == NULL)
             continue;
         st_buf_add_line(identities, identity(f, i));

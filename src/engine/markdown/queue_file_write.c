@@ -20,6 +20,8 @@ struct placed_task {
     size_t indent;      /* how many spaces those get that lack their indentation */
     size_t last_line;   /* of the file that belongs to it */
     bool begins_notes;  /* its line was the last one to be written */
+    bool is_unfinished; /* so the tasks that are nested in it go where it goes */
+    bool is_removed;    /* an operator has confirmed that its lines go */
 };
 
 struct arrivals {
@@ -124,6 +126,9 @@ static size_t target_of(const struct file_writing *w, const struct st_file_task 
 {
     const char *here = w->f->sections[task->section].state;
     bool is_open = st_task_state_of(state) == ST_TASK_OPEN;
+    size_t outer = task->listed->parent;
+    if (outer != 0 && w->tasks[outer - 1].is_unfinished)
+        return w->tasks[outer - 1].target;
     if (here == NULL && is_open && !task->stray)
         return STAYS; /* a heading such as "Backend" is the owner's order */
 
@@ -165,7 +170,8 @@ bool st_queue_file_add_task(struct st_view_call *c, struct st_str number, struct
                             struct st_queue_task *task)
 {
     size_t dot_count = out->dot_count;
-    if (!st_queue_task_read(c, st_queue_entity(c, number), out, task)) {
+    bool exists = st_queue_task_read(c, st_queue_entity(c, number), out, task);
+    if (!exists || (task->unlisted && task->summary.state == ST_TASK_CANCELLED)) {
         out->dot_count = dot_count;
         return false;
     }
@@ -184,14 +190,17 @@ static struct st_str render_line(struct file_writing *w, struct st_str number,
 {
     struct st_view_call *c = &w->call;
     struct st_queue_task task;
-    if (!st_queue_file_add_task(c, number, w->out, &task))
+    if (!st_queue_file_add_task(c, number, w->out, &task)) {
+        out->is_removed = task.unlisted;
         return ST_STR("");
+    }
 
     const struct st_task_line *line = &task.line;
     if (st_view_allocated(c, !w->out->failed))
         out->line = st_view_keep(c, st_rendering_line(w->out, w->out->line_count - 1));
     *st_map_at(&w->seen, SHOWN, line->seq) = true;
 
+    out->is_unfinished = !task.finished;
     bool is_claimed = line->claimed.n > 0 && line->state.n == 0;
     return is_claimed ? ST_STR("in_progress") : st_queue_word_of(line, NULL);
 }
@@ -473,9 +482,10 @@ static void add_line(struct file_writing *w, size_t at)
 
     const struct placed_task *task = &w->tasks[line->task - 1];
     bool is_double = w->f->tasks[line->task - 1].fate == ST_FATE_DOUBLE;
-    if (task->line.n == 0 && (!is_double || line->part == ST_PART_NOTE))
+    bool is_left_out = is_double ? line->part != ST_PART_NOTE : task->is_removed;
+    if (task->line.n == 0 && !is_left_out)
         add_as_it_is(w, line);
-    else if (is_double || task->target != STAYS || line->part == ST_PART_TAKEN)
+    else if (is_left_out || task->target != STAYS || line->part == ST_PART_TAKEN)
         w->left_gap = true;
     else if (line->part == ST_PART_TASK)
         add_task_line(w, line->task - 1, level_of(w, line->task - 1));

@@ -70,6 +70,12 @@ static void index_local_lines(struct composing *w)
         else if (line->kind == ST_LAYOUT_VIEW)
             *st_map_at(&w->index, LOCAL_BLOCK, line->text) = line->at + 1;
     }
+
+    /* A copy of a task's old line is prose, and would be taken for the task. So that gets its new line. */
+    struct st_str number;
+    for (size_t i = 0; i < w->lines->count; i++)
+        if (st_task_line_seq(w->lines->list[i].text, &number))
+            *st_map_at(&w->index, LOCAL_TASK, number) = 0;
 }
 
 static void index_notes(struct composing *w)

@@ -19,7 +19,8 @@ struct finder {
     size_t last_record;  /* a task, from 1 */
     size_t criteria_end; /* the boxes before this line are acceptance criteria */
     bool boxes;          /* some item has one */
-    bool in_notes;       /* a paragraph has begun the current list */
+    bool reads_tables;
+    bool in_notes; /* a paragraph has begun the current list */
 };
 
 static struct st_listed *open_task(const struct finder *r)
@@ -378,7 +379,7 @@ static size_t read_line(struct finder *r, size_t i)
         return read_item(r, i, NULL);
     if (plan && l->kind == ST_MD_HEADING)
         return read_heading(r, i);
-    if (plan && l->kind == ST_MD_HEAD && !r->records &&
+    if (plan && l->kind == ST_MD_HEAD && r->reads_tables && !r->records &&
         (r->open == 0 || !st_heading_is_table_of_fields(r->md, i)))
         return st_task_table_read(r->list, i);
     if (box == ST_UNKNOWN_BOX)
@@ -409,10 +410,11 @@ static size_t front_matter_end(const struct st_md *md)
 
 /* Returns the index of the first line that it has read. */
 static size_t find_tasks(struct st_task_list *list, struct st_md *md,
-                         const struct st_task_view *view)
+                         const struct st_task_view *view, bool is_imported)
 {
     struct finder r = {.list = list, .md = md, .view = view};
     note_kinds_of_boxes(&r);
+    r.reads_tables = is_imported || !r.boxes; /* a queue would rewrite a table that only reports */
     *list = (struct st_task_list){.md = md};
     list->left_out = (const char **)calloc(md->count + 1, sizeof *list->left_out);
     list->roles = calloc(md->count + 1, sizeof *list->roles);
@@ -429,12 +431,12 @@ static size_t find_tasks(struct st_task_list *list, struct st_md *md,
 
 void st_task_list_find(struct st_task_list *list, struct st_md *md)
 {
-    (void)find_tasks(list, md, NULL);
+    (void)find_tasks(list, md, NULL, false);
 }
 
 void st_task_list_read_whole(struct st_task_list *list, struct st_md *md)
 {
-    size_t first = find_tasks(list, md, NULL);
+    size_t first = find_tasks(list, md, NULL, true);
     if (!md->failed)
         st_task_list_add_named_headings(list, first);
     if (!md->failed)
@@ -445,7 +447,7 @@ void st_task_list_read_whole(struct st_task_list *list, struct st_md *md)
 
 void st_task_list_read(struct st_task_list *list, struct st_md *md, const struct st_task_view *view)
 {
-    size_t first = find_tasks(list, md, view);
+    size_t first = find_tasks(list, md, view, false);
     if (!view && !md->failed)
         st_task_list_read_sections(list, first);
 }

@@ -87,7 +87,7 @@ struct st_edit {
     uint32_t number;     /* of the edited block's line that `after` was read from; 0: none */
     struct st_str notes; /* ADDED: the text below a new task */
     size_t place, outer; /* ADDED: which task of the block it is, and which contains it; from 1 */
-    struct st_str held;  /* KEPT: if the line is missing and a person must decide, what it said */
+    struct st_str held;  /* if the line is missing and a person decides, what it said */
 };
 
 /* An edit removes at most this many things. A person deletes a few lines; an accident, many. */

@@ -32,6 +32,7 @@ static int remove_lines(strata *s, const char *path, const struct st_rendering *
         edits.list[edits.count++] = (struct st_edit){
             .kind = ST_EDIT_REMOVED,
             .before = st_rendering_line(lines, i),
+            .held = st_rendering_line(lines, i),
             .dots = lines->dots != NULL ? lines->dots + lines->lines[i].dot_first : NULL,
             .dot_count = lines->lines[i].dot_count,
         };

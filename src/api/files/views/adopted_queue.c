@@ -333,6 +333,7 @@ static int record(struct st_queue_update *u)
     struct st_file_ops ops = {.is_from_other_clone = u->next->is_from_other_clone};
     struct st_new_tasks new = {0};
     strata *s = u->s;
+    u->file.is_typed = u->file.marker_count == 1 && !u->next->is_replayed;
     int code = memory_code(s, st_queue_file_compare(&u->file, u->base, &edits));
     if (code != STRATA_OK)
         return code;
@@ -350,10 +351,9 @@ static int record(struct st_queue_update *u)
     size_t added = 0, refused = 0;
     if (code == STRATA_OK)
         code = add_tasks(u, &new, loss, &added);
-    if (code == STRATA_OK && edits.held_count > 0)
+    u->lacks_tasks = edits.held_count > 0;
+    if (code == STRATA_OK && u->lacks_tasks)
         code = st_view_missing_ask(s, u->e, &edits);
-    if (code == STRATA_OK && edits.held_count > 0)
-        code = put_aside(u, u->base->text, "the notes of the missing tasks are not put back");
     if (code == STRATA_OK)
         code = st_files_record(s, u->e->path, &ops, &refused);
     if (code != STRATA_OK)

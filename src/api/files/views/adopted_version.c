@@ -59,34 +59,43 @@ static int write_own(struct st_queue_update *u, struct st_queue_file *f,
     return code == STRATA_OK ? memory_code(u->s, st_queue_version_read_layout(own)) : code;
 }
 
-/* Appends the author's text with the lines that the latest version has gained, and reports those. */
-static int add_unseen(struct st_queue_update *u, const struct st_queue_file *own,
-                      struct st_buf *whole)
+/* Makes `own` anew, with the lines that `newer` has gained since the base. *count: those that are no tasks. */
+static int put_back(struct st_queue_update *u, const struct st_queue_version *newer,
+                    struct st_queue_version *own, size_t *count)
 {
-    size_t count = 0;
-    enum st_code code = st_queue_file_restore(own, &u->base->file, &u->latest.file, whole, &count);
-    if (code == ST_OK && count > 0)
-        st_lib_notice(u->s, "%s was saved from an older text; Strata put back %zu newer %s",
-                      u->e->path, count, count == 1 ? "line" : "lines");
-    return memory_code(u->s, code);
-}
-
-/* The author's tasks get their numbers first, so that none of them is put back a second time. */
-static int write_with_unseen(struct st_queue_update *u, struct st_str *text)
-{
-    ST_AUTO(st_queue_version_release) struct st_queue_version own = {0};
     ST_AUTO(st_buf_release) struct st_buf whole = st_buf_new();
     ST_AUTO(st_queue_file_release) struct st_queue_file merged = {0};
-    int code = write_own(u, &u->file, &own);
-    if (code == STRATA_OK)
-        code = add_unseen(u, &own.file, &whole);
-    if (code != STRATA_OK)
-        return code;
+    bool good =
+        st_queue_file_restore(&own->file, &u->base->file, &newer->file, &whole, count) == ST_OK &&
+        st_queue_file_read(st_buf_str(&whole), &merged) == ST_OK &&
+        st_queue_file_recognise(&merged, &own->kept) &&
+        st_queue_file_recognise(&merged, &newer->kept);
+    if (!good)
+        return st_lib_no_memory(u->s);
 
-    bool good = st_queue_file_read(st_buf_str(&whole), &merged) == ST_OK &&
-                st_queue_file_recognise(&merged, &own.kept) &&
-                st_queue_file_recognise(&merged, &u->latest.kept);
-    return good ? write_version(u, &merged, true, u->next->version, text) : st_lib_no_memory(u->s);
+    st_queue_version_release(own);
+    return write_own(u, &merged, own);
+}
+
+/* The author's text. Until an operator confirms their removal, missing tasks keep their places and notes. */
+static int write_saved(struct st_queue_update *u, struct st_queue_version *own)
+{
+    int code = write_own(u, &u->file, own);
+    return code == STRATA_OK && u->lacks_tasks ? put_back(u, u->base, own, &(size_t){0}) : code;
+}
+
+/* Makes the author's text with the lines that the latest version has gained, and reports those. The author's
+ * tasks get their numbers first, so that none of them is put back a second time. */
+static int write_with_unseen(struct st_queue_update *u, struct st_queue_version *own)
+{
+    size_t count = 0;
+    int code = write_saved(u, own);
+    if (code == STRATA_OK)
+        code = put_back(u, &u->latest, own, &count);
+    if (code == STRATA_OK && count > 0)
+        st_lib_notice(u->s, "%s was saved from an older text; Strata put back %zu newer %s",
+                      u->e->path, count, count == 1 ? "line" : "lines");
+    return code;
 }
 
 /* An old text without an edit may come from a checkout, and then its prose is meant. Of a text with
@@ -117,8 +126,11 @@ static bool is_stale_save(const struct st_queue_update *u)
 
 static int write_local(struct st_queue_update *u, struct st_str *text)
 {
-    if (is_stale_save(u))
-        return write_with_unseen(u, text);
+    if (is_stale_save(u) || (u->lacks_tasks && !is_other_text(u))) {
+        ST_AUTO(st_queue_version_release) struct st_queue_version own = {0};
+        int code = write_with_unseen(u, &own);
+        return code == STRATA_OK ? write_version(u, &own.file, true, u->next->version, text) : code;
+    }
 
     int code = is_other_text(u) ? save_lost_prose(u) : STRATA_OK;
     return code == STRATA_OK ? write_version(u, &u->file, true, u->next->version, text) : code;
@@ -180,12 +192,12 @@ int st_adopted_write_edited(struct st_queue_update *u, struct st_str *text)
 
     ST_AUTO(st_queue_version_release) struct st_queue_version own = {0};
     bool is_stale = is_stale_save(u);
-    int code = write_own(u, &u->file, &own);
+    int code = write_saved(u, &own);
 
     /* The layout has the unseen lines already, so only the notice is needed. */
-    ST_AUTO(st_buf_release) struct st_buf unused = st_buf_new();
+    ST_AUTO(st_queue_version_release) struct st_queue_version unused = {0};
     if (code == STRATA_OK && is_stale)
-        code = add_unseen(u, &own.file, &unused);
+        code = write_with_unseen(u, &unused);
     if (code == STRATA_OK)
         code = record_layout(u, edit_of(u, is_stale, &own.file));
     return code == STRATA_OK ? write_shared(u, &own.file, text) : code;

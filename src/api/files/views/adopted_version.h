@@ -25,6 +25,7 @@ struct st_queue_update {
     struct st_queue_version *base; /* one of these two; an empty one if it is unknown */
     const char *base_name;         /* "": it is unknown */
     bool edited;
+    bool lacks_tasks; /* an operator must confirm their removal */
     struct st_queue_shown shown;
     struct st_view_call call; /* has the numbers of the file's tasks */
 };

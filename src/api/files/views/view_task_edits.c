@@ -291,6 +291,43 @@ static int update_state(strata *s, const char *id, const char *word, const char 
     return strata_task_update(s, id, &change, 0);
 }
 
+#define LAST_PART_DELETED "the line of its last open subtask was deleted"
+
+/* The author may paste the line back, but a complete group frees its dependents. So the group goes on hold. */
+static int hold_group_of_last_part(strata *s, const char *entity)
+{
+    char group[ST_NUMBERED_SIZE + 1];
+    snprintf(group, sizeof group, "%s", entity);
+    if (!st_task_go_to_group(s, group))
+        return STRATA_OK;
+
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_task t = {0};
+    code = st_lib_end_with(s, st_task_summary(s, group, &t));
+    if (code != STRATA_OK || t.state != ST_TASK_OPEN || st_task_open_parts(&t) != 1)
+        return code;
+    return update_state(s, group + 1, "held", LAST_PART_DELETED);
+}
+
+/* A line that is back has only moved, so its task and its group become as they were. */
+static int undo_deletion(strata *s, const char *entity)
+{
+    char group[ST_NUMBERED_SIZE + 1];
+    snprintf(group, sizeof group, "%s", entity);
+    int code = strata_task_reopen(s, entity + 1, NULL);
+    if (code != STRATA_OK || !st_task_go_to_group(s, group))
+        return code;
+
+    struct st_task_now now;
+    code = st_task_as_logged(s, group + 1, &now);
+    if (code != STRATA_OK || !st_str_equal(st_str_of(now.t.reason), ST_STR(LAST_PART_DELETED)))
+        return code;
+    return update_state(s, group + 1, "open", NULL);
+}
+
 /* Only its holder may cancel a claimed task in the file, and only by saying so in its line. */
 static int cancel(struct task_edits *w, const struct st_wish *x)
 {
@@ -303,8 +340,12 @@ static int cancel(struct task_edits *w, const struct st_wish *x)
                            "claimed by %s, so not cancelled; `strata cancel` does it",
                            st_agent_shown(held->holder));
 
-    return update_state(s, x->entity.p + 1, "cancelled",
-                        x->line_is_deleted ? ST_LINE_DELETED : NULL);
+    if (!x->line_is_deleted)
+        return update_state(s, x->entity.p + 1, "cancelled", NULL);
+
+    int code = hold_group_of_last_part(s, x->entity.p);
+    return code == STRATA_OK ? update_state(s, x->entity.p + 1, "cancelled", ST_LINE_DELETED)
+                             : code;
 }
 
 /* Under a rule of landing, to finish a task hands in this tree's HEAD. But Git brings the ticks of others
@@ -359,13 +400,22 @@ static int set_state(struct task_edits *w, const struct st_wish *x)
     strata_task_end end = {.size = sizeof end, .id = id, .state = word, .commit = commit};
     if (state == ST_TASK_CANCELLED)
         return cancel(w, x);
+
+    struct st_task_now now;
+    int code = st_task_as_logged(w->s, id, &now);
+    bool is_back = code == STRATA_OK && st_reason_is_deleted_line(st_str_of(now.t.reason));
+    if (is_back)
+        code = undo_deletion(w->s, x->entity.p);
+    if (code != STRATA_OK)
+        return code;
+
     if (state == ST_TASK_DONE)
         return tick(w, &end);
     if (st_task_finished(state))
         return strata_task_finish(w->s, &end, NULL);
 
-    int code = st_task_waits_for_remote(w->s, id) ? withdraw_outcome(w, x->entity.p) : STRATA_OK;
-    if (code == STRATA_OK)
+    code = st_task_waits_for_remote(w->s, id) ? withdraw_outcome(w, x->entity.p) : STRATA_OK;
+    if (code == STRATA_OK && !is_back)
         code = strata_task_reopen(w->s, id, NULL);
     return code == STRATA_OK && state == ST_TASK_HELD ? update_state(w->s, id, word, NULL) : code;
 }

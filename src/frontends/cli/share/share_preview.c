@@ -328,16 +328,16 @@ static bool may_adopt(const struct share_survey *p, const char *path)
     return false;
 }
 
-/* A file that is shared as a plain note stays one, unless its adoption has failed on this machine. */
+/* Other machines would not follow an adoption. So a file that the remote has as a plain note stays one. */
 static bool becomes_queue(const struct share_survey *p, const char *path, bool is_there)
 {
-    if (!may_adopt(p, path))
+    if (!may_adopt(p, path) || is_there)
         return false;
     if (p->sh->s == NULL)
-        return !is_there;
+        return true;
 
     struct st_pathname tried = st_path_in(strata_state_dir(p->sh->s), ST_SHARE_FILE);
-    bool is_note = is_there || (st_exists(tried.text) && st_path_has_history(p->sh->s, path));
+    bool is_note = st_exists(tried.text) && st_path_has_history(p->sh->s, path);
     return !is_note || st_file_has_line(tried.text, path);
 }
 

@@ -412,7 +412,7 @@ const char *share_describe_queues(struct share *sh)
     return cli_format(sh->c, "rewrite %s as %s", next_queue(sh, &(size_t){0}), how);
 }
 
-/* A queue that cannot be read must not stop the rest. It is shared as text, until a later run adopts it. */
+/* A queue that cannot be read must not stop the rest. So it is shared as text. */
 static int adopt_queue(struct share *sh, const char *path)
 {
     struct cli *c = sh->c;
@@ -432,8 +432,8 @@ static int adopt_queue(struct share *sh, const char *path)
 
     cli_warn(c,
              "%s was not adopted, and is shared as a plain note: %s; fix that, and run `strata "
-             "share` again",
-             path, strata_last_error(sh->s)->message);
+             "view add queue --adopt --file %s` on each machine",
+             path, strata_last_error(sh->s)->message, path);
     return 0;
 }
 
