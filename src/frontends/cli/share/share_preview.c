@@ -328,7 +328,7 @@ static bool may_adopt(const struct share_survey *p, const char *path)
     return false;
 }
 
-/* Other machines would not follow an adoption. So a file that the remote has as a plain note stays one. */
+/* Other machines would not follow an adoption. So a file that is shared as a plain note stays one. */
 static bool becomes_queue(const struct share_survey *p, const char *path, bool is_there)
 {
     if (!may_adopt(p, path) || is_there)
@@ -336,9 +336,8 @@ static bool becomes_queue(const struct share_survey *p, const char *path, bool i
     if (p->sh->s == NULL)
         return true;
 
-    struct st_pathname tried = st_path_in(strata_state_dir(p->sh->s), ST_SHARE_FILE);
-    bool is_note = st_exists(tried.text) && st_path_has_history(p->sh->s, path);
-    return !is_note || st_file_has_line(tried.text, path);
+    bool has_shared = st_exists(st_path_in(strata_state_dir(p->sh->s), ST_SHARE_FILE).text);
+    return !has_shared || !st_path_has_history(p->sh->s, path);
 }
 
 static struct st_shared_past past_of(const struct share_survey *p,

@@ -274,3 +274,59 @@ END
     try 0 init
     [[ $output == *"strata import specs/001/tasks.md"* && $output != *--adopt* ]]
 }
+
+@test "a line that is deleted, and comes back ticked, is done" {
+    adopt <<<$'- [ ] [seq:1] back up\n- [ ] [seq:2] [depends:1] drop'
+    sed -i '/back up/d' QUEUE.md
+    states "1 cancelled, 2 waiting"
+    echo '- [x] [seq:1] back up' >>QUEUE.md
+    states "1 done, 2 ready"
+}
+
+@test "a rewrite without boxes and numbers keeps the states that its fields name" {
+    adopt <<<$'## PR-1: dig\n- Status: DONE\n\n## PR-2: sow\n- Status: TODO'
+    marker=$(grep strata:queue QUEUE.md)
+    printf '%s\n' "$marker" '## PR-1: dig' '- Status: DONE' '' '## PR-2: sow' '- Status: DONE' >QUEUE.md
+    states "1 done, 2 done"
+}
+
+@test "a dependency ends with the remark that has made it" {
+    adopt <<<$'## Blocked\n- [ ] [seq:1] buy (needs: a card)\n## Ready\n- [ ] [seq:2] dig\n- [ ] [depends:2] sow (needs: rain)\n- [ ] reap (needs: dig)'
+    same "$(strata pending --json | jq -c '[.data.cases[].subject | tostring] | sort')" '["3"]'
+    sed -i 's/ (needs.*//' QUEUE.md
+    same "$(strata list --json | jq -c '[.data[].depends]')" '[[],[],[2],[]]'
+}
+
+@test "subtasks stay below their open task, and keep their states when it moves" {
+    adopt <<<$'## Ready\n- [ ] move\n  - [ ] pack\n  - [ ] drive\n## Blocked\n## Done'
+    sed -i '/pack/s/\[ \]/[x]/' QUEUE.md
+    states "1 ready, 2 done, 3 ready"
+    has "$(grep -A1 move QUEUE.md)" $'\n  - [x]'
+    sed -i '/^## Blocked/d; s/^## Ready/&\n## Blocked/' QUEUE.md
+    states "1 blocked, 2 done, 3 blocked"
+}
+
+@test "where tasks have boxes, a table is text" {
+    farm
+    printf '\n## Jobs\n\n| Task | Status |\n|---|---|\n| Feeds | ok |\n' >>QUEUE.md
+    states "1 ready, 2 ready, 3 done"
+    grep -q '| Feeds | ok |' QUEUE.md
+}
+
+@test "deleting the line of a group's last open subtask does not complete the group" {
+    adopt <<<'# Farm'
+    strata add -q harvest --group
+    strata add -q cut --parent 1
+    strata add -q bind --parent 1
+    strata add -q sell --after 1
+    strata done 2
+    line=$(grep bind QUEUE.md)
+    sed -i /bind/d QUEUE.md
+    states "1 held, 2 done, 3 cancelled, 4 waiting"
+    echo "$line" >>QUEUE.md
+    states "1 waiting, 2 done, 3 ready, 4 waiting"
+
+    sed -i /bind/d QUEUE.md
+    strata update 1 --state open
+    states "1 done, 2 done, 3 cancelled, 4 ready"
+}

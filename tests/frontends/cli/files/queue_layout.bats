@@ -164,3 +164,35 @@ both_read() {
     sed -i 's/announce/[depends:1] & [depends:2,3]/' a/QUEUE.md
     same "$(on a list --json | jq -c '[.data[] | [.seq] + .depends]')" '[[1],[2],[3,1,2],[4,1,2,3]]'
 }
+
+@test "a line that is copied stays twice, until its author deletes one" {
+    two_farms
+    line=$(grep ' water$' a/QUEUE.md)
+    printf '\n## Blocked\n%s\n' "$line" >>a/QUEUE.md
+    on a list >/dev/null
+    sed -i 's/Ask first/Ask Ida/' a/QUEUE.md
+    exchange
+    same "$(text_of b)" "$(text_of a)"
+    same "$(grep -c water b/QUEUE.md)" 2
+
+    sed -i '0,/ water$/{//d}' a/QUEUE.md
+    on a update 2 --state open
+    sed -i "/^## Ready/a $line" a/QUEUE.md
+    on a list >/dev/null
+    sed -i '0,/ water$/{//d}' a/QUEUE.md
+    both_read '# Farm||Ask Ida.||## Ready|- [ ] feed|  - two scoops|- [ ] sweep|- [ ] water||## Done||## Blocked|'
+}
+
+@test "a deleted section stays in its place, until an operator confirms its removal" {
+    two_farms
+    printf '%s\n' '' '## Barn' '- [ ] a1' '  - a note' '- [ ] a2' '- [ ] a3' '- [ ] a4' >>a/QUEUE.md
+    exchange
+    before=$(text_of a)
+    sed -i '/^## Barn/,$d' a/QUEUE.md
+    exchange
+    same "$(text_of b)" "$before"
+
+    id=$(on a pending --json | jq -r '.data.cases[0].id')
+    try_in 0 a resolve "$id" --take 1
+    both_read '# Farm||Ask first.||## Ready|- [ ] feed|  - two scoops|- [ ] water|- [ ] sweep||## Done||## Barn|'
+}

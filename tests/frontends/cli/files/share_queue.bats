@@ -39,3 +39,13 @@ is_note() {
     has "$output" "Make tasks of the lines of QUEUE.md?"
     is_note a
 }
+
+@test "a queue that was shared as a note stays one, until each machine adopts it" {
+    put a/QUEUE.md '# Queue' '' '- [x] feed' '  Status: blocked'
+    create
+    has "$output" '--adopt --file QUEUE.md` on each machine'
+    queue a
+    try 0 -C a share --yes
+    is_note a
+    try 0 -C a view add queue --adopt --file QUEUE.md
+}
