@@ -82,6 +82,16 @@ static const struct story stories[] = {
         {takes_back, "a", "pi"}, {append, "a", "- good"}, UPDATES("a"),
         {regrets, "a", "box"}, {text_is, "a", "- one|- bad|- good"},
         {takes_back, "a", "pi"}, {text_is, "a", "- one|- two|- good"}, {is_missing, "a", "new.json"}}},
+    {"the undo of a deletion is undone, and made again", "a.md", "- one", {
+        {delete_file, "b", NULL}, SYNCS("ba"), {takes_back, "a", "pi"}, {regrets, "a", "box"}, SYNCS("ab"),
+        {is_missing, "ab", "a.md"}, {takes_back, "b", "pi"}, SYNCS("ba"), {text_is, "ab", "- one"},
+        {finds_nothing, "ab", "pi"}, {nothing_is_pending, "ab", NULL}}},
+    {"the undo of a deletion is undone after concurrent undos", "a.md", "- one", {
+        {delete_file, "b", NULL}, SYNCS("ba"), {takes_back, "ba", "pi"}, SYNCS("ba"), {regrets, "a", "box"},
+        SYNCS("aba"), {nothing_is_pending, "ab", NULL}}},
+    {"a restored file that somebody has deleted again stays away", "a.md", "- one", {
+        {delete_file, "b", NULL}, SYNCS("ba"), {takes_back, "a", "pi"}, {delete_file, "a", NULL},
+        {finds_nothing, "a", "pi"}, {is_missing, "a", "a.md"}}},
     {"a second run takes what has arrived since", "a.md", "- one", {
         {append, "b", "- bad"}, SYNCS("ba"), {append, "b", "- worse"}, UPDATES("b"), {takes_back, "a", "pi"},
         SYNCS("aba"), {takes_back, "a", "pi"}, {text_is, "a", "- one"}, {nothing_is_pending, "a", NULL}}},

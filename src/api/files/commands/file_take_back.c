@@ -30,6 +30,7 @@
 struct past_change {
     const struct st_file_version *version;
     const struct st_save *save; /* its last one; NULL: it has no edit, like a deletion */
+    struct st_str reverted;     /* from its header */
     bool is_selected, is_placed;
     struct past_change *undone_by;
 };
@@ -78,8 +79,7 @@ static bool is_authored(const struct st_save *save)
 static bool reverts(const struct past_change *undo, const struct past_change *earlier)
 {
     const struct st_change_origin *origin = &earlier->version->origin;
-    for (struct st_str rest = undo->save != NULL ? undo->save->header.reverted : ST_STR("");
-         rest.n > 0;) {
+    for (struct st_str rest = undo->reverted; rest.n > 0;) {
         struct st_str range = st_take_until(&rest, ','), digits = st_take_until(&range, ':');
         uint64_t replica, from_ms, to_ms;
         bool is_valid = digits.n == 16 && st_parse_hex64(digits.p, &replica) &&
@@ -97,7 +97,7 @@ static void skip_undone(struct file_undo *u)
 {
     struct past_change *end = u->changes + u->versions.count;
     for (struct past_change *undo = u->changes; undo < end; undo++) {
-        bool is_undo = undo->save != NULL && undo->save->header.reverted.n > 0;
+        bool is_undo = undo->reverted.n > 0;
         for (struct past_change *c = undo + 1; is_undo && undo->undone_by == NULL && c < end; c++) {
             if (!reverts(undo, c))
                 continue;
@@ -134,8 +134,10 @@ static void select_changes(struct file_undo *u, const struct st_take_back *reque
             v->edits_after > 0
                 ? st_saves_get(&u->saves, st_saves_age_of_edit(&u->saves, v->edits_after))
                 : NULL;
-        if (save != NULL && save->time.ms == v->origin.time_ms && v->change != ST_FILE_DELETED)
-            c->save = save;
+        if (save != NULL && save->time.ms == v->origin.time_ms) {
+            c->save = v->change != ST_FILE_DELETED ? save : NULL;
+            c->reverted = save->header.reverted;
+        }
         c->is_selected = is_authored(c->save) && st_take_back_selects(request, users, &v->origin);
     }
     skip_undone(u);
@@ -150,7 +152,7 @@ static void select_changes(struct file_undo *u, const struct st_take_back *reque
 
     /* If an undo was undone, the lines that came back are no work of whoever did that. So both go too. */
     for (struct past_change *c = u->changes; c < u->changes + u->count; c++)
-        if (c->undone_by != NULL && (c->save == NULL || c->save->header.reverted.n > 0))
+        if (c->undone_by != NULL && (c->save == NULL || c->reverted.n > 0))
             c->is_selected = c->undone_by->is_selected = true;
 }
 
@@ -264,15 +266,20 @@ static int record(struct file_undo *u)
 {
     struct st_tracked *t = &u->t;
     t->author = t->s->agent;
-    if (!u->remaining.exists)
+    bool has_others = false, undoes_undo = false;
+    for (const struct past_change *c = u->changes; c < u->changes + u->count; c++) {
+        has_others |= !c->is_selected;
+        undoes_undo |= c->is_selected && c->reverted.n > 0;
+    }
+
+    /* An undo holds until a header names it. So a deletion needs one only then. */
+    if (!u->remaining.exists) {
+        t->save.reverted = undoes_undo ? st_buf_str(&u->reverted) : ST_STR("");
         return st_tracked_delete_version(t, t->now.edits);
+    }
 
     /* Somebody else may have chosen the present line endings and mode. */
-    bool has_others = false;
-    for (size_t i = 0; i < u->count; i++)
-        has_others |= !u->changes[i].is_selected;
     uint64_t before_ms = u->versions.list[u->count - 1].origin.time_ms - 1;
-
     st_tracked_collect_past(t, st_buf_str(&u->remaining.text), has_others ? 0 : before_ms);
     t->save.reverted = st_buf_str(&u->reverted);
     return st_tracked_apply_past(t);

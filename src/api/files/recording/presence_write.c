@@ -156,10 +156,11 @@ int st_tracked_delete_version(struct st_tracked *t, uint64_t edits)
     if (code == STRATA_OK && t->presence.has_offer)
         code = list_offered_lines(t);
     if (code == STRATA_OK && !st_tracked_is_deleted(t)) {
-        /* If replicas have different lines, the deletion comes with a full save, and names the lines of that. */
-        bool needs_save = t->merge.is_full && edits == t->now.edits;
+        /* If replicas have different lines, the deletion comes with a full save, and names the lines of that.
+         * Only a save has a header, so an undo may need an empty one. */
+        bool needs_save = (t->merge.is_full || t->save.reverted.n > 0) && edits == t->now.edits;
         if (needs_save)
-            t->save.flags = ST_SAVE_FULL;
+            t->save.flags = t->merge.is_full ? ST_SAVE_FULL : ST_SAVE_VERIFY;
         st_tracked_collect_deletion(t, needs_save ? &t->text : &seen);
         st_tracked_note_gone_folders(t, 0);
         code = st_tracked_write(t);
