@@ -352,6 +352,57 @@ static bool weave_lines(const struct st_file_course *course, struct st_remaining
 
 /* --- data and code ---------------------------------------------------------------------------- */
 
+/* NULL: the parent is missing, or has no such child. */
+static const struct st_node *child_like(const struct st_node *parent, const struct st_node *node)
+{
+    const struct st_node *child = parent != NULL ? parent->first : NULL;
+    while (child != NULL && child->name != node->name)
+        child = child->next;
+    return child;
+}
+
+/* `old` is the same entry before the later change, and `earlier` is that without the selected ones. */
+static void write_needed(const struct st_node *node, const struct st_node *old,
+                         const struct st_node *earlier, struct st_buf *out)
+{
+    if (old == NULL || old->hash == node->hash || node->kind != ST_NODE_MEMBER) {
+        st_buf_add_str(out, node->source);
+        return;
+    }
+
+    st_buf_add_str(out, node->head);
+    size_t count = 0;
+    for (const struct st_node *child = node->first; child != NULL; child = child->next) {
+        const struct st_node *old_child = child_like(old, child);
+        bool is_untouched = old_child != NULL && old_child->hash == child->hash;
+        if (earlier == NULL && is_untouched && child_like(node, child) == child)
+            continue;
+        st_buf_add_str(out, count++ == 0 ? node->first->lead : child->lead);
+        write_needed(child, old_child, child_like(earlier, child), out);
+    }
+    st_buf_add_str(out, node->tail);
+}
+
+/* A change inside a section of a selected change wins with the whole section. So its other keys must go again. */
+static void trim_sections(const struct st_merge_input *input, struct st_buf *text)
+{
+    ST_AUTO(st_entries_release)
+    struct st_entries now = st_entries_read(input->format, st_buf_str(text)),
+                      old = st_entries_read(input->format, input->texts[ST_BASE]),
+                      earlier = st_entries_read(input->format, input->texts[ST_A]);
+    ST_AUTO(st_buf_release) struct st_buf trimmed = st_buf_new();
+    if (!now.is_valid || !old.is_valid || !earlier.is_valid)
+        return;
+
+    /* An alias may need one of those keys, and then all stay. */
+    write_needed(now.root, old.root, earlier.root, &trimmed);
+    ST_AUTO(st_entries_release) struct st_entries result = st_entries_read(input->format, st_buf_str(&trimmed));
+    if (!result.is_valid || trimmed.failed)
+        return;
+    st_buf_reset(text);
+    st_buf_add_str(text, st_buf_str(&trimmed));
+}
+
 /* Applies a later change to out->text. That change wins each conflict. */
 static bool merge_change(const struct st_file_course *course, struct st_str before,
                          struct st_str after, struct st_remaining_file *out)
@@ -388,6 +439,8 @@ static bool merge_change(const struct st_file_course *course, struct st_str befo
             break;
         }
     }
+    if (all.count > 0 && course->unit == ST_MERGE_ENTRIES)
+        trim_sections(&input, &out->text);
     return !merged.failed && !all.failed && !earlier.failed;
 }
 
