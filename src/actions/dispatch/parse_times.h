@@ -12,8 +12,8 @@
 #define TYPED_NUMBER_WRONG "%s takes a whole number, not `%s`"
 #define TYPED_SPAN_WRONG   "%s takes a duration such as 500ms, 10s, 5m, 2h or 7d, not `%s`"
 #define TYPED_PAST_WRONG                                                                           \
-    "%s takes a time such as 2026-11-23, 2026-11-23T10:00:00Z, 12:27, yesterday or 2h (ago), not " \
-    "`%s`"
+    "%s takes a time such as 2026-11-23, 2026-11-23T10:00:00Z, 2h (ago), `yesterday 18:00`, "      \
+    "`today 18:00`, or 12:27 if that has passed today, not `%s`"
 
 /* "500ms", "10s", "5m", "2h", "7d", "1w"; a bare number means seconds. */
 bool typed_span_read(const char *text, uint64_t *ms);

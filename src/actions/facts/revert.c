@@ -8,6 +8,7 @@ static const struct param param_file = {
     .name = "file",
     .placeholder = "PATH",
     .type = PARAM_WORD,
+    .traits = PARAM_LIST,
 };
 static const struct param param_author = {
     .name = "by",
@@ -177,7 +178,7 @@ static void put_files(struct action_call *call, FILE *f)
     const char *outcome = action_given(call, &param_dry_run) ? "dry run: nothing was changed"
                                                              : "later edits stay in the history";
     action_say_done(call, NULL, "%s as of %s: %zu restored, %zu reverted, %zu newer kept; %s",
-                    action_text(call, &param_file),
+                    action_list(call, &param_file)[0],
                     say_stamp(action_number(call, &param_back_to, 0)).text,
                     count_files(files, ST_REVERT_RESTORED), count_files(files, ST_REVERT_REPLACED),
                     count_files(files, ST_REVERT_KEPT), outcome);
@@ -202,7 +203,7 @@ static int revert_to_time(struct action_call *call, struct st_take_back *queues)
     if (code != STRATA_OK)
         return code;
 
-    const char *file = action_text(call, &param_file);
+    const char *file = action_list(call, &param_file)[0];
     if (!out_ends_with(file, "/") && st_path_on_disk(call->caller.dir, file) == ST_DISK_DIRECTORY)
         file = action_format(call, "%s/", file);
     if (out_ends_with(file, "/") || queues->is_dry_run || only_deleted || queues->has_queue)
@@ -218,7 +219,7 @@ static int revert_to_time(struct action_call *call, struct st_take_back *queues)
 
 static int revert(struct action_call *call)
 {
-    const char *const paths[] = {action_text(call, &param_file), NULL};
+    const char *const *paths = action_list(call, &param_file);
     struct st_take_back request = {action_text(call, &param_author),
                                    action_number(call, &param_from, 0),
                                    action_number(call, &param_up_to, 0), paths,
@@ -235,6 +236,8 @@ static int revert(struct action_call *call)
     if (!action_given(call, &param_back_to))
         return action_usage(call, "--to TIME is missing: which version of the file should come "
                                   "back? To revert a task, use `strata undo`");
+    if (paths[0] != NULL && paths[1] != NULL)
+        return action_usage(call, "--to takes one PATH");
     return paths[0] != NULL ? revert_to_time(call, &request)
                             : action_usage(call, "PATH is missing; `.` is this folder");
 }
@@ -262,7 +265,7 @@ static void revert_text(struct action_call *call, FILE *f)
     }
 
     bool changed = json_is_true(json_object_get(call->result, "changed"));
-    action_say_done(call, NULL, "%s has the text of %s %s", action_text(call, &param_file),
+    action_say_done(call, NULL, "%s has the text of %s %s", action_list(call, &param_file)[0],
                     say_stamp(action_number(call, &param_back_to, 0)).text,
                     changed ? "again; the later edits stay in the history" : "already");
 }

@@ -45,7 +45,8 @@ static int add_item(void *result, const struct st_taken_item *item)
 
     json_t *entry = item->kind == ST_TAKEN_FILE ? file_json(item)
                     : item->kind == ST_TAKEN_TASK
-                        ? json_pack("{s:s,s:s}", "task", item->name, "title", item->detail)
+                        ? json_pack("{s:s,s:s,s:b}", "task", item->name, "title", item->detail,
+                                    "presumed", item->is_presumed)
                         : json_pack("{s:s,s:s}", "entity", item->name, "attribute", item->detail);
     entry =
         out_json_set(entry, "change", json_string(item->change != NULL ? item->change : "kept"));
@@ -123,10 +124,15 @@ static int look_at_timeline(struct action_call *call, const struct st_take_back 
 
 int take_back_run(struct action_call *call, struct st_take_back *request)
 {
+    if (request->until_ms != 0 && request->until_ms < request->since_ms)
+        return action_usage(call, "--until is before --since");
+
     int code = action_pack(call, "{s:b,s:[],s:[],s:[],s:i,s:{s:i,s:i,s:i,s:i,s:i},s:[]}", "dry_run",
                            request->is_dry_run, "files", "tasks", "facts", "queue_lines", 0,
                            "irreversible", "messages", 0, "keys", 0, "landed", 0, "counters", 0,
                            "rules", 0, "machines");
+    ST_AUTO(st_buf_release) struct st_buf diff = st_buf_new();
+    request->diff = &diff;
     request->visit = add_item;
     request->arg = call->result;
     if (code == STRATA_OK && !request->only_queues)
@@ -136,6 +142,8 @@ int take_back_run(struct action_call *call, struct st_take_back *request)
     if (code != STRATA_OK)
         return code;
 
+    out_need_memory(!diff.failed);
+    call->result = out_json_set(call->result, "diff", out_json_text(st_buf_text(&diff), diff.n));
     call->result = out_json_set(call->result, "changed", json_boolean(request->first_ms != 0));
     if (request->first_ms != 0 && !request->only_queues)
         call->result = out_json_set(call->result, "undo_command",
@@ -152,6 +160,7 @@ static const char *why_words(const json_t *entry)
 {
     static const char *const words[][2] = {
         {"changed", " (a later change stays)"},
+        {"others", " (the new file stays, with only the lines of others)"},
         {"claimed", " (it is claimed)"},
         {"landed", " (it has submitted code; see `strata undo`)"},
         {"key", " (it has used a key)"},
@@ -162,7 +171,7 @@ static const char *why_words(const json_t *entry)
     for (size_t i = 0; i < sizeof words / sizeof *words; i++)
         if (out_json_has(entry, "why", words[i][0]))
             return words[i][1];
-    return json_is_true(json_object_get(entry, "presumed")) ? " (the author is presumed)" : "";
+    return json_is_true(json_object_get(entry, "presumed")) ? " (the author may be presumed)" : "";
 }
 
 static void put_files(strata *s, FILE *f, const json_t *result, bool with_diffs)
@@ -218,6 +227,8 @@ void take_back_put(strata *s, FILE *f, const json_t *result, bool with_diffs)
         say_line(f, "%-9s  fact %s %s%s", out_json_get(one, "change"),
                  say_name(out_json_get(one, "entity")).text,
                  say_name(out_json_get(one, "attribute")).text, why_words(one));
+    if (with_diffs)
+        out_put_hunks(f, out_json_get(result, "diff"));
     json_object_foreach(json_object_get(result, "irreversible"), key,
                         one) if (json_integer_value(one) > 0)
         say_line(f, "cannot be taken back: %s (%lld)", key, json_integer_value(one));

@@ -3,6 +3,7 @@
 
 #include "actions/output/file_changes.h"
 #include "actions/output/print_lines.h"
+#include "actions/output/timeline_bookkeeping.h"
 #include "api/internal/replica_states.h"
 #include "api/internal/taking_back.h"
 #include "base/util/text_scan.h"
@@ -29,9 +30,9 @@ static json_t *row_of(strata *s, json_t *rows, const json_t *entry)
     json_auto_t *by = json_sprintf("%s@%s", out_author(entry), replica_of(s, entry));
     const char *key = json_string_value(by);
     if (json_object_get(rows, key) == NULL) {
-        json_t *row =
-            json_pack("{s:O,s:s,s:s,s:{},s:i,s:i,s:{}}", "by", by, "author", out_author(entry),
-                      "replica", replica_of(s, entry), "files", "added", 0, "removed", 0, "tasks");
+        json_t *row = json_pack("{s:O,s:s,s:s,s:{},s:i,s:i,s:{},s:i,s:i}", "by", by, "author",
+                                out_author(entry), "replica", replica_of(s, entry), "files",
+                                "added", 0, "removed", 0, "tasks", "queue_lines", 0, "facts", 0);
         out_need_memory(json_object_set_new(rows, key, row) == 0);
     }
     return json_object_get(rows, key);
@@ -78,9 +79,9 @@ json_t *out_author_refusal(strata *s, const char *by, const json_t *entries)
     return refusal(by, "is no machine, agent or person that has changed anything", rows);
 }
 
-static void add_to(json_t *row, const char *key, const json_t *change)
+static void add_to(json_t *row, const char *key, uint64_t count)
 {
-    uint64_t sum = out_json_get_u64(row, key) + out_json_get_u64(change, key);
+    uint64_t sum = out_json_get_u64(row, key) + count;
     (void)json_integer_set(json_object_get(row, key), (json_int_t)sum);
 }
 
@@ -96,22 +97,25 @@ int out_author_summary(strata *s, uint64_t since_ms, json_t *rows)
     struct out_changes_query files = {.since_ms = since_ms, .diff_size_max = 1};
     int code = out_file_versions(s, &files, changes, &(bool){false});
     if (code == STRATA_OK)
-        code = out_timeline(s, &(struct out_timeline_query){.kind = "task", .since_ms = since_ms},
-                            &page);
+        code = out_timeline(s, &(struct out_timeline_query){.since_ms = since_ms}, &page);
 
     for (size_t i = 0; i < json_array_size(changes); i++) {
         const json_t *change = json_array_get(changes, i);
         json_t *row = row_of(s, named, json_array_get(json_object_get(change, "authors"), 0));
         (void)json_object_set(json_object_get(row, "files"), out_json_get(change, "file"),
                               json_true());
-        add_to(row, "added", change);
-        add_to(row, "removed", change);
+        add_to(row, "added", out_json_get_u64(change, "added"));
+        add_to(row, "removed", out_json_get_u64(change, "removed"));
     }
 
     const json_t *entries = json_object_get(page, "entries");
     for (size_t i = 0; i < json_array_size(entries); i++) {
         const json_t *entry = json_array_get(entries, i);
-        if (out_author(entry)[0] != '\0')
+        if (out_json_has(entry, "queue", "line"))
+            add_to(row_of(s, named, entry), "queue_lines", 1);
+        else if (out_json_has(entry, "kind", "fact") && !out_entry_is_internal(entry, false))
+            add_to(row_of(s, named, entry), "facts", 1);
+        else if (out_json_has(entry, "kind", "task") && out_author(entry)[0] != '\0')
             (void)json_object_set(json_object_get(row_of(s, named, entry), "tasks"),
                                   out_json_get(entry, "task"), json_true());
     }

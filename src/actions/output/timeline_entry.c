@@ -8,13 +8,14 @@
 #include "api/internal/front_sharing.h"
 #include "engine/causal/occurrence.h"
 #include "engine/core/own_entities.h"
+#include "engine/markdown/queue_layout.h"
 
 #include <inttypes.h>
 
 struct sentence {
     const char *kind, *name, *action, *detail;
-    const char *verb;   /* for the text; NULL: the action */
-    const char *member; /* the member of the entry that gets the name; NULL: none */
+    const char *noun, *verb; /* for the text; NULL: the kind, and the action */
+    const char *member;      /* the member of the entry that gets the name; NULL: none */
     const char *id, *agent, *replica;
     const char *holder;  /* the agent whose work it concerns; NULL: none */
     const char *writer;  /* the presumed one of a save; NULL: it is no save */
@@ -69,8 +70,9 @@ static json_t *entry_of(struct sentence x)
     const char *verb = x.verb != NULL ? x.verb : x.action;
     const char *after_name = x.name[0] != '\0' ? " " : "";
     const char *before_detail = x.detail[0] != '\0' ? ": " : "";
-    json_t *text = out_json_line("%s %s%s%s%s%s%s", noun_of(x.kind), x.name, after_name, verb,
-                                 json_string_value(author), before_detail, x.detail);
+    json_t *text =
+        out_json_line("%s %s%s%s%s%s%s", x.noun != NULL ? x.noun : noun_of(x.kind), x.name,
+                      after_name, verb, json_string_value(author), before_detail, x.detail);
     json_t *entry = json_pack("{s:s,s:o,s:s,s:s,s:s,s:s,s:o}", "id", x.id, "time",
                               out_json_time(x.time_ms), "kind", x.kind, "action", x.action, "agent",
                               x.agent, "replica", x.replica, "text", text);
@@ -182,6 +184,11 @@ json_t *out_entry_of_event(const strata_event *e, const struct out_entry_names *
         value = st_take_until(&value, '\n');
         (void)snprintf(name, sizeof name, "%.*s", (int)value.n, value.p);
         x.detail = "";
+    } else if (strcmp(e->entity, ST_LAYOUT_ENTITY) == 0 && *st_layout_words_of(e->value) != '\0') {
+        x.noun = x.member = "queue";
+        x.name = "line";
+        x.verb = e->kind == STRATA_ADD ? "added" : "removed";
+        detail = out_excerpt(st_layout_words_of(e->value));
     } else if (strata_entity_kind(e->entity) == STRATA_ENTITY_DOCUMENT) {
         return entry_of_file(x, e);
     }

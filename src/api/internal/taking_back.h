@@ -31,6 +31,7 @@ struct st_take_back {
     bool is_dry_run;
     int (*visit)(void *arg, const struct st_taken_item *item); /* returns a code */
     void *arg;
+    struct st_buf *diff; /* gets the values and a queue's lines: + goes, - returns. May be NULL. */
 
     /* Set by the call. */
     bool has_queue;

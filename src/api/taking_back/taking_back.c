@@ -60,6 +60,19 @@ static bool is_missing_in(const strata_attribute *other, const struct st_taken_t
            (t->member[0] == '\0' || strcmp(t->member, item->value) == 0);
 }
 
+static void add_to_diff(struct st_buf *diff, const struct st_taken_target *t, char sign,
+                        const char *value)
+{
+    bool is_layout = strcmp(t->entity, ST_LAYOUT_ENTITY) == 0;
+    struct st_str rest = st_str_of(is_layout ? st_layout_words_of(value) : value);
+    for (struct st_str line; diff != NULL && st_line_next(&rest, &line);) {
+        st_buf_add_char(diff, sign);
+        if (!is_layout)
+            st_buf_printf(diff, "%s %s: ", t->entity, t->attribute);
+        st_buf_add_line(diff, line);
+    }
+}
+
 int st_take_back_attribute(struct st_taking *u, const struct st_taken_target *t,
                            struct st_taken_item *out)
 {
@@ -76,6 +89,7 @@ int st_take_back_attribute(struct st_taking *u, const struct st_taken_target *t,
             break;
         }
         out->change = "reverted";
+        add_to_diff(u->request->diff, t, goes ? '+' : '-', item->value);
         if (item->kind == STRATA_ITEM_MEMBER)
             st_target_collect(u, t, goes ? ST_OP_REMOVE : ST_OP_ADD, item);
         else if (!goes || then.shown == NULL)
@@ -89,12 +103,14 @@ static const char *path_of(const struct st_taken_target *file)
     return file->entity + strlen(ST_DOCUMENT_PREFIX);
 }
 
-/* If the author has also saved the file, the bit belongs to that text, which may be its first. */
-static bool is_lone_mode(struct st_taking *u, const struct st_taken_target *t)
+/* The target is the question about a view's missing lines, or the executable bit.
+ * If the author has also saved the file, the bit belongs to that text, which may be its first. */
+static bool goes_back_alone(struct st_taking *u, const struct st_taken_target *t)
 {
-    bool is_covered = !u->request->only_queues && st_taking_covers(u, path_of(t));
-    return is_covered && st_files_entry(u->s, path_of(t)) != NULL &&
-           st_target_find(u, t->entity, "", "") == NULL;
+    bool is_question = strstr(t->attribute, STRATA_MISSING_MARK) != NULL;
+    bool is_lone_mode = !u->request->only_queues && st_target_find(u, t->entity, "", "") == NULL;
+    bool is_covered = st_taking_covers(u, path_of(t)) && st_files_entry(u->s, path_of(t)) != NULL;
+    return is_covered && (is_question || is_lone_mode);
 }
 
 static int take_back_value(struct st_taking *u, const struct st_taken_target *t)
@@ -111,7 +127,7 @@ static int take_back_value(struct st_taking *u, const struct st_taken_target *t)
                                  .detail = t->attribute};
     if (kind == ST_ENTITY_DOCUMENT)
         item = (struct st_taken_item){ST_TAKEN_FILE, .name = path_of(t)};
-    if (kind == ST_ENTITY_DOCUMENT && !is_lone_mode(u, t))
+    if (kind == ST_ENTITY_DOCUMENT && !goes_back_alone(u, t))
         return STRATA_OK;
 
     int code = st_take_back_attribute(u, t, &item);

@@ -93,7 +93,7 @@ int st_taking_find_places(struct st_taking *u)
 struct seen_write {
     const strata_event *event;
     uint64_t replica;
-    bool is_selected;
+    bool is_selected, is_by_agent;
 };
 
 static void note_write(struct st_taking *u, struct seen_write w, const char *entity,
@@ -117,6 +117,7 @@ static void note_write(struct st_taking *u, struct seen_write w, const char *ent
         t->first_ms = w.event->time_ms;
         t->replica = w.replica;
     }
+    t->is_by_agent |= w.is_selected && w.is_by_agent;
     t->is_added |= w.is_selected && w.event->first && strcmp(w.event->attribute, "title") == 0;
 }
 
@@ -163,7 +164,8 @@ static int note_event(void *arg, const strata_event *e)
     struct st_change_origin origin = st_change_origin(e->agent, e->replica, e->id, e->time_ms);
     strcpy(origin.writer, st_event_presumed_writer(e));
     struct seen_write w = {e, origin.replica_id,
-                           st_take_back_selects(u->request, &u->users, &origin)};
+                           st_take_back_selects(u->request, &u->users, &origin),
+                           st_git_user_of(&u->users, &origin) == NULL};
 
     struct st_str entity = st_str_of(e->entity);
     enum st_entity_kind kind = st_entity_kind(entity);
@@ -177,11 +179,12 @@ static int note_event(void *arg, const strata_event *e)
     bool is_comment = is_of_task && strcmp(e->attribute, "comment") == 0;
     bool is_fact = is_write && kind == ST_ENTITY_FACT && st_own_entity(entity) == NULL;
     bool is_mode = is_file && strcmp(e->attribute, ST_DOCUMENT_MODE) == 0;
+    bool is_question = is_file && strstr(e->attribute, STRATA_MISSING_MARK) != NULL;
     bool is_adoption = is_file && e->kind == STRATA_ADD && strcmp(e->value, ST_PRESENCE_VIEW) == 0;
 
     if ((is_file && !is_mode) || is_field || is_comment)
         note_write(u, w, e->entity, "", "");
-    if (is_field || is_mode || (is_fact && u->covers_all))
+    if (is_field || is_mode || is_question || (is_fact && u->covers_all))
         note_write(u, w, e->entity, e->attribute, e->kind >= STRATA_ADD ? e->value : "");
     if (is_write && strcmp(e->entity, ST_LAYOUT_ENTITY) == 0)
         note_layout(u, w);

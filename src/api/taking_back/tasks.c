@@ -127,7 +127,8 @@ int st_taking_plan_tasks(struct st_taking *u)
 int st_take_back_task(struct st_taking *u, struct st_taken_target *task)
 {
     struct st_taken_item item = {ST_TAKEN_TASK, task->entity + 1, .change = task->change,
-                                 .why = task->why};
+                                 .why = task->why,
+                                 .is_presumed = task->is_by_agent && u->request->has_queue};
     if (task->state != NULL) {
         struct st_taken_target state = {task->entity, .attribute = "state"};
         st_target_collect(u, &state, ST_OP_SET, &(strata_item){.value = task->state});

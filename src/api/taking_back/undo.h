@@ -17,7 +17,7 @@ struct st_taken_target {
     const char *heading_position; /* of a queue's heading that such a write has removed */
 
     /* Of a whole task. */
-    bool is_added;
+    bool is_added, is_by_agent;
     const char *state;        /* that it is to get; NULL: it keeps its own */
     const char *change, *why; /* as in struct st_taken_item */
 };

@@ -205,18 +205,24 @@ static void add_lines(struct weave *w, size_t start, size_t end, struct st_str a
 }
 
 /* Somebody else has cut this line of a selected change. If they have reworded it, theirs replaces all earlier
- * wordings. Otherwise only equal lines stay away. */
+ * wordings. Otherwise only similar lines stay away, because any other was not what they have removed. */
 static void follow_cut(struct weave *w, const struct woven_line *cut)
 {
     bool is_reworded = cut->successor != 0;
     if (is_reworded)
         add_overlap(w->overlaps, w->lines[cut->successor].text);
 
+    struct st_words words = st_words_of(&(struct st_node){.head = cut->text});
     for (size_t at = cut->predecessor; at != 0; at = w->lines[at].predecessor) {
         struct woven_line *earlier = &w->lines[at];
         bool has_moved_away = w->lines[earlier->successor].fate != GONE;
-        if (has_moved_away || (!is_reworded && !st_str_equal(earlier->text, cut->text)))
+        struct st_str text = earlier->text;
+        struct st_words old = st_words_of(&(struct st_node){.head = text});
+        bool is_replaced = is_reworded || st_str_equal(text, cut->text);
+        if (has_moved_away || (!is_replaced && st_likeness(&old, &words) < REWORDED_LIKENESS))
             return;
+        if (!is_replaced && returns(earlier))
+            st_buf_printf(w->overlaps, "the removal of %.*s", (int)text.n, text.p);
         earlier->fate = GONE;
     }
 }
@@ -396,7 +402,8 @@ static void trim_sections(const struct st_merge_input *input, struct st_buf *tex
 
     /* An alias may need one of those keys, and then all stay. */
     write_needed(now.root, old.root, earlier.root, &trimmed);
-    ST_AUTO(st_entries_release) struct st_entries result = st_entries_read(input->format, st_buf_str(&trimmed));
+    ST_AUTO(st_entries_release)
+    struct st_entries result = st_entries_read(input->format, st_buf_str(&trimmed));
     if (!result.is_valid || trimmed.failed)
         return;
     st_buf_reset(text);

@@ -128,6 +128,14 @@ static bool parse_member(struct st_view_call *c, struct st_layout_line *line)
     return line->task.n == 0 && (line->kind == ST_LAYOUT_PROSE || line->kind == ST_LAYOUT_VIEW);
 }
 
+const char *st_layout_words_of(const char *member)
+{
+    struct st_str rest = st_str_of(member);
+    (void)st_take_until(&rest, ' ');
+    struct st_str word = st_take_until(&rest, ' ');
+    return word.n > 0 && strchr("pnPN", word.p[0]) != NULL ? rest.p : "";
+}
+
 /* --- loading ---------------------------------------------------------------------------------- */
 
 struct layout_loading {
@@ -234,6 +242,26 @@ static void find_repeats(struct st_view_call *c, struct st_queue_layout *layout)
     st_view_allocated(c, st_map_release(&note_counts));
 }
 
+void st_layout_apply(struct st_view_call *c, struct st_queue_layout *layout,
+                     const struct st_file_ops *ops)
+{
+    struct st_layout_lines *lines = &layout->lines;
+    for (size_t k = 0; k < ops->count; k++) {
+        const struct st_op *op = &ops->list[k].op;
+        struct st_layout_line line = {.attribute = op->attribute, .member = op->value};
+        for (size_t i = lines->count; i-- > 0;)
+            if (st_str_equal(lines->list[i].attribute, line.attribute) &&
+                st_str_equal(lines->list[i].member, line.member))
+                lines->list[i] = lines->list[--lines->count];
+        if (op->kind == ST_OP_ADD && parse_member(c, &line))
+            st_layout_lines_add(c, lines, line);
+    }
+
+    if (lines->count > 1)
+        qsort(lines->list, lines->count, sizeof *lines->list, compare_positions);
+    find_repeats(c, layout);
+}
+
 void st_layout_name(const char *path, const char *channel, char out[ST_LAYOUT_NAME_SIZE])
 {
     char both[ST_PATH_SIZE + ST_NAME_SIZE_MAX + 1];
@@ -252,10 +280,7 @@ void st_layout_load(struct st_view_call *c, const char *path, uint64_t replica,
     st_view_check(c, st_attribute_each(c->src->kv, entity, entity, st_str_of(out->queue),
                                        &c->scratch, load_attribute, &loading));
     st_view_allocated(c, !out->removed.failed);
-
-    if (out->lines.count > 1)
-        qsort(out->lines.list, out->lines.count, sizeof *out->lines.list, compare_positions);
-    find_repeats(c, out);
+    st_layout_apply(c, out, &(struct st_file_ops){0});
 }
 
 /* --- the lines of a file ---------------------------------------------------------------------- */

@@ -70,6 +70,9 @@ void st_layout_name(const char *path, const char *channel, char out[ST_LAYOUT_NA
 /* Reads the layout of the file at `path`. `replica` is the id of this one. */
 void st_layout_load(struct st_view_call *c, const char *path, uint64_t replica,
                     struct st_queue_layout *out);
+/* Changes the loaded lines, and sorts them. They borrow the operations; nothing is recorded. */
+void st_layout_apply(struct st_view_call *c, struct st_queue_layout *layout,
+                     const struct st_file_ops *ops);
 void st_layout_release(struct st_queue_layout *layout);
 /* Lists the lines of a text that Strata has written. They borrow it. */
 void st_layout_lines_of(struct st_view_call *c, const struct st_queue_file *f,
@@ -86,6 +89,8 @@ struct st_str st_layout_attribute(struct st_view_call *c, const struct st_queue_
                                   const struct st_layout_line *line, uint64_t context);
 /* The member that stores a line with its position. */
 struct st_str st_layout_member(struct st_view_call *c, const struct st_layout_line *line);
+/* The stored text of prose or a note; else "". */
+const char *st_layout_words_of(const char *member);
 
 /* --- queue_layout_positions.c ----------------------------------------------------------------- */
 

@@ -146,7 +146,10 @@ static void select_changes(struct file_undo *u, const struct st_take_back *reque
         const struct past_change *c = &u->changes[i];
         bool is_import = c->save != NULL && c->save->header.imported != 0;
         u->count = c->is_selected ? i + 1 : u->count;
-        u->is_presumed |= c->is_selected && c->version->origin.writer[0] != '\0' && !is_import;
+        bool has_writer = c->version->origin.writer[0] != '\0' && !is_import;
+        bool is_deletion = c->version->change == ST_FILE_DELETED;
+        bool is_by_agent = st_git_user_of(users, &c->version->origin) == NULL;
+        u->is_presumed |= c->is_selected && (has_writer || (is_deletion && is_by_agent));
     }
     name_selected(u);
 
@@ -299,6 +302,9 @@ static struct st_taken_item describe(const struct file_undo *u, const char *path
         item.change = now->exists ? "deleted" : "restored";
     else if (!st_str_equal(now->text, text))
         item.change = "reverted";
+
+    const struct st_file_state *first = (const void *)u->states.p;
+    item.why = !first->exists && u->remaining.exists && item.change != NULL ? "others" : NULL;
     return item;
 }
 
@@ -339,7 +345,7 @@ int st_file_take_back(strata *s, const struct st_take_back *request,
         return st_lib_no_memory(s);
 
     struct st_taken_item item = describe(&u, path);
-    item.why = lacks_versions ? dropped.why : NULL;
+    item.why = lacks_versions ? dropped.why : item.why;
     if (item.change != NULL && !request->is_dry_run) {
         (void)st_files_draft_begin(s);
         code = record(&u);

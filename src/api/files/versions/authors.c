@@ -57,7 +57,7 @@ bool st_is_machine_name(strata *s, const char *name)
 /* A session is CLIENT-NUMBER, and its sub-agent SESSION.NUMBER. */
 static bool is_or_belongs_to(const char *author, struct st_str name)
 {
-    if (author == NULL || !st_text_has_prefix(st_str_of(author), name))
+    if (author == NULL || name.n == 0 || !st_text_has_prefix(st_str_of(author), name))
         return false;
 
     const char *rest = author + name.n;

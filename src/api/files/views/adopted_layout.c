@@ -156,43 +156,39 @@ int st_adopted_layout_record(strata *s, const struct st_file_entry *e, struct st
 }
 
 /* The prose of the layout alone, whatever the merged one has lost. */
-static int read_own_prose(strata *s, const struct st_file_entry *e, struct layout_read *r,
-                          struct st_str *shown, struct st_str *own)
+static struct st_str own_prose_of(struct layout_read *r)
 {
-    int code = begin_layout_read(s, e, NULL, r);
-    if (code != STRATA_OK)
-        return code;
-
-    *shown = prose_of(r, NULL);
     r->shown.count = 0;
     for (size_t i = 0; i < r->layout.lines.count; i++) {
         struct st_layout_line line = r->layout.lines.list[i];
         line.is_hidden = line.original != i;
         st_layout_lines_add(&r->call, &r->shown, line);
     }
-    *own = prose_of(r, NULL);
-    return st_lib_end_with(s, r->call.code);
+    return prose_of(r, NULL);
 }
 
+/* After a kill, only the layout tells what is left to do. So it is written last. */
 int st_adopted_layout_write(strata *s, const struct st_file_entry *e, const struct st_file_ops *ops)
 {
-    struct st_str shown, base, ignored, saved;
-    ST_AUTO(layout_read_release) struct layout_read before;
-    int code = read_own_prose(s, e, &before, &shown, &base);
-    if (code == STRATA_OK)
-        code = st_files_write(s, ops);
-    if (code != STRATA_OK || !st_format_is_current(s))
+    ST_AUTO(layout_read_release) struct layout_read r;
+    int code = begin_layout_read(s, e, NULL, &r);
+    if (code != STRATA_OK)
         return code;
 
-    ST_AUTO(layout_read_release) struct layout_read after;
-    code = read_own_prose(s, e, &after, &ignored, &saved);
-    if (code != STRATA_OK || st_str_equal(base, saved))
-        return code;
+    struct st_str shown = prose_of(&r, NULL);
+    struct st_str base = own_prose_of(&r);
+    st_layout_apply(&r.call, &r.layout, ops);
+    struct st_str saved = own_prose_of(&r);
+    code = st_lib_end_with(s, r.call.code);
 
-    code = st_tracked_record_lines(&after.prose, shown, ST_ACTION_RECORD, ST_BASE_CURRENT, 0);
+    bool changes_prose = st_format_is_current(s) && !st_str_equal(base, saved);
     struct st_file_order order = {ST_ACTION_RECORD,
                                   .base = {ST_BASE_GIT, .is_known = true, .own_text = base}};
-    return code == STRATA_OK ? st_tracked_record_order(&after.prose, saved, &order) : code;
+    if (code == STRATA_OK && changes_prose)
+        code = st_tracked_record_lines(&r.prose, shown, ST_ACTION_RECORD, ST_BASE_CURRENT, 0);
+    if (code == STRATA_OK && changes_prose)
+        code = st_tracked_record_order(&r.prose, saved, &order);
+    return code == STRATA_OK ? st_files_write(s, ops) : code;
 }
 
 /* If `lacks` is not NULL and the layout lacks some of `local`, it only reports that. */

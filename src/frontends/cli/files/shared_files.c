@@ -267,11 +267,13 @@ static void put_sizes(const json_t *changes)
 
 static void put_author(const json_t *row)
 {
-    cli_line("%s: %s, +%lld -%lld lines, %s", out_json_get(row, "by"),
+    cli_line("%s: %s, +%lld -%lld lines, %s, %s, %s", out_json_get(row, "by"),
              say_count(out_json_get_u64(row, "files"), "file", "files").text,
              json_integer_value(json_object_get(row, "added")),
              json_integer_value(json_object_get(row, "removed")),
-             say_count(out_json_get_u64(row, "tasks"), "task", "tasks").text);
+             say_count(out_json_get_u64(row, "tasks"), "task", "tasks").text,
+             say_count(out_json_get_u64(row, "queue_lines"), "queue line", "queue lines").text,
+             say_count(out_json_get_u64(row, "facts"), "fact", "facts").text);
 }
 
 int shared_files_diff(struct cli *c, uint64_t since_ms, bool only_sizes)

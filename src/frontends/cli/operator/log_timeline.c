@@ -130,6 +130,8 @@ static struct out_timeline_query read_query(struct cli *c)
         cli_usage(c, "in the timeline, --since takes a time such as 1h or 2026-11-23");
     else
         q.since_ms = cli_time(c, &opt_since_cursor, false);
+    if (q.until_ms != 0 && q.until_ms < q.since_ms)
+        cli_usage(c, "--until is before --since");
     if (q.before != NULL && !out_timeline_is_cursor(q.before))
         cli_usage(c,
                   "--before takes the cursor of a page, such as 120_34; for a time, use --until");

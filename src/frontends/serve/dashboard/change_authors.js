@@ -11,8 +11,9 @@ export function authorSummary(period, since, chosen) {
   function row(one) {
     const name = [text(one.author), ' on ', text(one.replica)];
     const link = h('a.link', { href: href({ changes: period, by: one.by }) }, name);
-    const sizes = [changeSize(one), one.tasks > 0 && count(one.tasks, 'task')].filter(Boolean);
-    return h('li', {}, one.by === chosen ? h('b', {}, name) : link, `: ${sizes.join(', ')}`);
+    const others = Object.entries({ task: one.tasks, 'queue line': one.queue_lines, fact: one.facts });
+    const sizes = [changeSize(one), ...others.map(([noun, number]) => number > 0 && count(number, noun))];
+    return h('li', {}, one.by === chosen ? h('b', {}, name) : link, `: ${sizes.filter(Boolean).join(', ')}`);
   }
 
   const { data, error } = readSlowly('diff --since', [since, '--stat'], `authors ${since}`, status().data?.records);

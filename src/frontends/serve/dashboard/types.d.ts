@@ -188,6 +188,8 @@ interface AuthorSummary extends ChangeSize {
   author: string;
   replica: string;
   tasks: number;
+  queue_lines: number;
+  facts: number;
 }
 /** What `revert --since` does. */
 interface TakenBack {
