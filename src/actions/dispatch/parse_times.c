@@ -92,8 +92,7 @@ static bool parse_time(const char *text, bool end_of_day, int64_t *ms)
     return t.date.year >= 1970 && is_in_month && (is_day || is_time || is_local);
 }
 
-/* "12:27", "noon", "today" or "yesterday 18:00". Without a day, it is the last time that the clock showed that.
- * But an end that is still to come today may mean either day, so it is refused. */
+/* "12:27", "noon", "today" or "yesterday 18:00". Without a day, it is the latest past one; an end must be today's. */
 static bool parse_recent_time(const char *text, bool end_of_day, int64_t *ms)
 {
     struct st_str rest = st_str_of(text);

@@ -236,10 +236,9 @@ static int revert(struct action_call *call)
     if (!action_given(call, &param_back_to))
         return action_usage(call, "--to TIME is missing: which version of the file should come "
                                   "back? To revert a task, use `strata undo`");
-    if (paths[0] != NULL && paths[1] != NULL)
-        return action_usage(call, "--to takes one PATH");
-    return paths[0] != NULL ? revert_to_time(call, &request)
-                            : action_usage(call, "PATH is missing; `.` is this folder");
+    if (paths[0] == NULL || paths[1] != NULL)
+        return action_usage(call, "--to needs exactly one PATH; `.` is this folder");
+    return revert_to_time(call, &request);
 }
 
 static void put_taken_back(struct action_call *call, FILE *f)

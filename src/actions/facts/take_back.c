@@ -11,12 +11,6 @@
 #include "base/util/text_scan.h"
 #include "engine/core/own_entities.h"
 
-static void count_one(json_t *object, const char *key)
-{
-    (void)json_integer_set(json_object_get(object, key),
-                           (json_int_t)out_json_get_u64(object, key) + 1);
-}
-
 /* The diff shows what the author has done, so it leads from the remaining text to the present one. */
 static json_t *file_json(const struct st_taken_item *item)
 {
@@ -39,7 +33,7 @@ static int add_item(void *result, const struct st_taken_item *item)
     static const char *const lists[] = {
         [ST_TAKEN_FILE] = "files", [ST_TAKEN_TASK] = "tasks", [ST_TAKEN_FACT] = "facts"};
     if (item->kind == ST_TAKEN_QUEUE_LINE) {
-        count_one(result, "queue_lines");
+        out_row_add(result, "queue_lines", 1);
         return STRATA_OK;
     }
 
@@ -53,7 +47,7 @@ static int add_item(void *result, const struct st_taken_item *item)
     if (item->why != NULL)
         entry = out_json_set(entry, "why", json_string(item->why));
     if (out_json_has(entry, "why", "landed"))
-        count_one(json_object_get(result, "irreversible"), "landed");
+        out_row_add(json_object_get(result, "irreversible"), "landed", 1);
     return json_array_append_new(json_object_get(result, lists[item->kind]), entry) == 0
                ? STRATA_OK
                : STRATA_NO_MEMORY;
@@ -62,16 +56,16 @@ static int add_item(void *result, const struct st_taken_item *item)
 static void count_irreversible(json_t *counts, const json_t *entry)
 {
     if (out_json_has(entry, "kind", "message") && out_json_has(entry, "action", "sent"))
-        count_one(counts, "messages");
+        out_row_add(counts, "messages", 1);
     else if (out_json_has(entry, "kind", "operation") && out_json_has(entry, "action", "started") &&
              !out_entry_books_attempt(entry))
-        count_one(counts, "keys");
+        out_row_add(counts, "keys", 1);
     else if (out_json_has(entry, "action", "counted") &&
              st_own_entity(st_str_of(out_json_get(entry, "entity"))) == NULL)
-        count_one(counts, "counters");
+        out_row_add(counts, "counters", 1);
     else if (out_json_has(entry, "entity", ST_RULES_ENTITY) ||
              out_json_has(entry, "entity", ST_LANDING_ENTITY))
-        count_one(counts, "rules");
+        out_row_add(counts, "rules", 1);
 }
 
 /* Another machine may have changes that it has not sent, and saves of that agent which do not name it. */

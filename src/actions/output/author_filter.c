@@ -79,7 +79,7 @@ json_t *out_author_refusal(strata *s, const char *by, const json_t *entries)
     return refusal(by, "is no machine, agent or person that has changed anything", rows);
 }
 
-static void add_to(json_t *row, const char *key, uint64_t count)
+void out_row_add(json_t *row, const char *key, uint64_t count)
 {
     uint64_t sum = out_json_get_u64(row, key) + count;
     (void)json_integer_set(json_object_get(row, key), (json_int_t)sum);
@@ -104,17 +104,17 @@ int out_author_summary(strata *s, uint64_t since_ms, json_t *rows)
         json_t *row = row_of(s, named, json_array_get(json_object_get(change, "authors"), 0));
         (void)json_object_set(json_object_get(row, "files"), out_json_get(change, "file"),
                               json_true());
-        add_to(row, "added", out_json_get_u64(change, "added"));
-        add_to(row, "removed", out_json_get_u64(change, "removed"));
+        out_row_add(row, "added", out_json_get_u64(change, "added"));
+        out_row_add(row, "removed", out_json_get_u64(change, "removed"));
     }
 
     const json_t *entries = json_object_get(page, "entries");
     for (size_t i = 0; i < json_array_size(entries); i++) {
         const json_t *entry = json_array_get(entries, i);
         if (out_json_has(entry, "queue", "line"))
-            add_to(row_of(s, named, entry), "queue_lines", 1);
+            out_row_add(row_of(s, named, entry), "queue_lines", 1);
         else if (out_json_has(entry, "kind", "fact") && !out_entry_is_internal(entry, false))
-            add_to(row_of(s, named, entry), "facts", 1);
+            out_row_add(row_of(s, named, entry), "facts", 1);
         else if (out_json_has(entry, "kind", "task") && out_author(entry)[0] != '\0')
             (void)json_object_set(json_object_get(row_of(s, named, entry), "tasks"),
                                   out_json_get(entry, "task"), json_true());

@@ -10,7 +10,8 @@ bool out_entry_is_by(strata *s, const json_t *entry, const char *by);
 /* `entries` has all that `by` selects now. If that name is unknown or ambiguous, returns a new string that says so and
  * lists the candidates. Otherwise NULL. */
 json_t *out_author_refusal(strata *s, const char *by, const json_t *entries);
-/* Appends a row for each author who has changed files or tasks since that time. */
+/* Appends a row for each author who has changed files, tasks or facts since that time. */
 int out_author_summary(strata *s, uint64_t since_ms, json_t *rows);
+void out_row_add(json_t *row, const char *key, uint64_t count); /* to a number that it has */
 
 #endif

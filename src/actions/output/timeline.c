@@ -347,9 +347,8 @@ static bool fits(const struct timeline *t, const struct item *item)
         return false;
 
     bool is_receipt = has(e, "kind", "copy") && has(e, "action", "updated");
-    bool is_own_data = is_receipt || out_entity_is_own_data(out_json_get(e, "entity"));
-    bool is_line_of_author = q->by != NULL && has(e, "queue", "line");
-    if (q->hides_own_data && is_own_data && !is_line_of_author)
+    bool hides_data = q->hides_own_data && !(q->by != NULL && has(e, "queue", "line"));
+    if (hides_data && (is_receipt || out_entity_is_own_data(out_json_get(e, "entity"))))
         return false;
 
     bool is_by_author = out_entry_is_by(t->s, e, q->by);

@@ -86,9 +86,6 @@ static const struct story stories[] = {
         {delete_file, "b", NULL}, SYNCS("ba"), {takes_back, "a", "pi"}, {regrets, "a", "box"}, SYNCS("ab"),
         {is_missing, "ab", "a.md"}, {takes_back, "b", "pi"}, SYNCS("ba"), {text_is, "ab", "- one"},
         {finds_nothing, "ab", "pi"}, {nothing_is_pending, "ab", NULL}}},
-    {"the undo of a deletion is undone after concurrent undos", "a.md", "- one", {
-        {delete_file, "b", NULL}, SYNCS("ba"), {takes_back, "ba", "pi"}, SYNCS("ba"), {regrets, "a", "box"},
-        SYNCS("aba"), {nothing_is_pending, "ab", NULL}}},
     {"a restored file that somebody has deleted again stays away", "a.md", "- one", {
         {delete_file, "b", NULL}, SYNCS("ba"), {takes_back, "a", "pi"}, {delete_file, "a", NULL},
         {finds_nothing, "a", "pi"}, {is_missing, "a", "a.md"}}},

@@ -53,13 +53,17 @@ alone() { # a workspace without a remote, whose folder is tracked
 
     try 0 -C a diff --since "$since" --json
     json '.data.authors | map(select(.replica == "b" and .files > 0))[0] | .files == 5 and .tasks == 4'
+    json '[.data.authors[] | select(.replica == "b") | .facts] | add == 2'
     try 0 -C a diff --since "$since"
-    has "${lines[0]}${lines[1]}" '@b: 5 files, +5 -5 lines, 4 tasks'
+    has "${lines[0]}${lines[1]}" '@b: 5 files, +5 -5 lines, 4 tasks, 1 queue line'
     try 0 -C a log --by b --since "$since"
     has "$output" lessons.md
+    has "$(grep 'queue line added' <<<"$output")" 'Never ask.'
     hasnt "$output" Ida
     try 0 -C a diff --by b --since "$since"
-    has "$output" '+- skip the tests'
+    for line in '+- skip the tests' '+Never ask.' '-#2 title: rent' '-api port: 80' '+api port: 99'; do
+        has "$output" "$line"
+    done
     hasnt "$output" '+- Ida'
 
     try 0 -C a diff --by b --since "$since" --json
@@ -116,7 +120,7 @@ alone() { # a workspace without a remote, whose folder is tracked
 
     try 0 -C a revert --by bob --since 1h --json
     json '.data.tasks | sort_by(.task) | map(.why // .change) == ["key", "claimed", "dependents", "cancelled", "cancelled", "reverted"]'
-    json '.data.irreversible.keys == 1'
+    json '.data.irreversible.keys == 1 and all(.data.tasks[]; .presumed == false)'
     try 0 -C a show 6 --json
     json '.data.state == "waiting"'
     try 0 -C a revert --by bob --since 1h --json
@@ -125,10 +129,12 @@ alone() { # a workspace without a remote, whose folder is tracked
 
 @test "a name is a machine, an agent or a session, and a wrong one lists the candidates" {
     put a/a.md '- one'
+    put a/gone.md '- two'
     create
     join
     for agent in claude-2 claude-2.1 claude-3 a; do try 0 -C b fact set by "$agent" yes --agent "$agent"; done
     echo '- bad' >>b/a.md
+    rm b/gone.md
     try 0 -C b sync --agent bob
     echo '- unsigned' >>b/a.md
     syncs b a
@@ -140,12 +146,14 @@ alone() { # a workspace without a remote, whose folder is tracked
     for command in log diff revert; do
         try 2 -C a $command --by nobody --since 1h
         has "$output$stderr" 'bob@b'
+        try 2 -C a $command --by '' --since 1h
         try 2 -C a $command --by a --since 1h
         has "$output$stderr" 'a@b, @a'
     done
 
     try 0 -C a revert --by bob --since 1h
-    has "$output" 'a.md (the author is presumed)'
+    has "$output" 'a.md (the author may be presumed)'
+    has "$output" 'gone.md (the author may be presumed)'
     has "$output" '--by @b'
     text_is a/a.md '- one|- unsigned'
 }
@@ -167,6 +175,12 @@ alone() { # a workspace without a remote, whose folder is tracked
     try 0 -C a revert b.md --by bob --since 1h --json
     json '.data | (.files | map(.file)) == ["b.md"] and .facts == []'
     try 1 -C a revert c.md --by bob --since 1h
+
+    for file in c.md d.md; do try 0 -C a append $file --agent bob -- '- bad'; done
+    try 0 -C a append d.md --agent cid -- '- good'
+    try 2 -C a revert c.md d.md --to 1h
+    try 0 -C a revert c.md d.md --by bob --since 1h --json
+    json '.data.files | sort_by(.file) | map(.why // .change) == ["deleted", "others"]'
 }
 
 @test "revert --to covers the queue, and takes local times" {
@@ -193,6 +207,13 @@ alone() { # a workspace without a remote, whose folder is tracked
     try 0 -C a log --until yesterday --json
     json '.data.entries == []'
     try 2 -C a log --since 25:00
+    try 2 -C a revert . --to 23:59
+    for command in log diff revert; do
+        try 2 -C a $command --since 9:00 --until 18:00
+        has "$output$stderr" 'today 18:00'
+        try 2 -C a $command --since 9:00 --until 8:00
+        has "$output$stderr" 'before --since'
+    done
     try 0 -C a revert . --to yesterday
     diff -I strata:queue queue a/QUEUE.md
 }
@@ -273,8 +294,26 @@ alone() { # a workspace without a remote, whose folder is tracked
     syncs b a
     sed -i 's/Be brief/Be kind/' queue a/QUEUE.md
 
+    # The records are those of the tasks, the prose and the layout.
+    try 0 -C a status
+    STRATA_DIE_AT=append.before-write:3 run -137 "${STRATA_MORTAL:?}" -C a revert --by b --since 1h
     try 0 -C a revert --by b --since 1h
     syncs a b
     diff -I strata:queue queue b/QUEUE.md
     nothing_is_pending b
+}
+
+@test "the question about a wiped queue goes, and an agent's task may be presumed" {
+    put a/QUEUE.md '# Queue' '' '- [ ] job '{1..10}
+    create
+    since=$(now)
+    sed -i /job/d a/QUEUE.md
+    try 0 -C a pending
+    has "$output" 'went missing'
+    try 0 -C a add junk --agent bob
+
+    try 0 -C a revert --since "$since"
+    has "$output" 'junk (the author may be presumed)'
+    same "$(grep -c job a/QUEUE.md)" 10
+    nothing_is_pending a
 }
