@@ -103,8 +103,7 @@ static const char *path_of(const struct st_taken_target *file)
     return file->entity + strlen(ST_DOCUMENT_PREFIX);
 }
 
-/* The target is the question about a view's missing lines, or the executable bit.
- * If the author has also saved the file, the bit belongs to that text, which may be its first. */
+/* If the author has also saved the file, the executable bit belongs to that text, which may be its first. */
 static bool goes_back_alone(struct st_taking *u, const struct st_taken_target *t)
 {
     bool is_question = strstr(t->attribute, STRATA_MISSING_MARK) != NULL;

@@ -342,7 +342,7 @@ static bool weave_lines(const struct st_file_course *course, struct st_remaining
     for (size_t i = 1; is_good && i < course->count; i++) {
         const struct st_file_state *before = &course->states[i - 1], *state = &course->states[i];
         is_good = add_state(&w, before->text, *state);
-        if (!state->is_selected && state->exists != before->exists)
+        if (!state->is_selected && !(state->exists && before->exists))
             out->exists = state->exists;
     }
     if (is_good && st_format_nests_lines(course->format))

@@ -48,8 +48,10 @@ static void finds_nothing(const char *replica, const char *by)
 
 static void regrets(const char *replica, const char *by)
 {
-    assert_true(take_back_as(replica, (struct st_take_back){by, last_undo.first_ms,
-                                                            .until_ms = last_undo.last_ms}) > 0);
+    struct st_take_back undo = last_undo;
+    assert_true(take_back_as(replica, (struct st_take_back){by, undo.first_ms,
+                                                            .until_ms = undo.last_ms}) > 0);
+    last_undo = undo;
 }
 
 static void is_missing(const char *replica, const char *path)
@@ -86,6 +88,9 @@ static const struct story stories[] = {
         {delete_file, "b", NULL}, SYNCS("ba"), {takes_back, "a", "pi"}, {regrets, "a", "box"}, SYNCS("ab"),
         {is_missing, "ab", "a.md"}, {takes_back, "b", "pi"}, SYNCS("ba"), {text_is, "ab", "- one"},
         {finds_nothing, "ab", "pi"}, {nothing_is_pending, "ab", NULL}}},
+    {"two machines undo the undo of a deletion", "a.md", "- one", {
+        {delete_file, "b", NULL}, SYNCS("ba"), {takes_back, "a", "pi"}, SYNCS("ab"), {regrets, "ab", "box"}, SYNCS("aba"),
+        {is_missing, "ab", "a.md"}, {takes_back, "a", "pi"}, {text_is, "a", "- one"}}},
     {"a restored file that somebody has deleted again stays away", "a.md", "- one", {
         {delete_file, "b", NULL}, SYNCS("ba"), {takes_back, "a", "pi"}, {delete_file, "a", NULL},
         {finds_nothing, "a", "pi"}, {is_missing, "a", "a.md"}}},

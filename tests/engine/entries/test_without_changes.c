@@ -56,6 +56,7 @@ static const struct row {
     {"a new file goes, also if another has shortened it", "a.md", {NO_FILE, "*- x|- y", "- x"}, NO_FILE, ""},
     {"a deleted file returns beside a new one", "a.md", {"- old", "*" NO_FILE, "- new"}, "- old|- new", ""},
     {"the deletion of another holds", "a.md", {"- a|- b", "*- a", NO_FILE}, NO_FILE, ""},
+    {"a concurrent deletion of another holds", "a.md", {"- a", "*" NO_FILE, NO_FILE}, NO_FILE, ""},
     {"keys on one line", "a.json",
      {"{'a':1,'b':1}", "*{'a':2,'b':1,'c':1}", "{'a':2,'b':3,'c':1}"}, "{'a':1,'b':3}", ""},
     {"a key that another has set again", "a.json",

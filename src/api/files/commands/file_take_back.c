@@ -31,8 +31,7 @@ struct past_change {
     const struct st_file_version *version;
     const struct st_save *save; /* its last one; NULL: it has no edit, like a deletion */
     struct st_str reverted;     /* from its header */
-    bool is_selected, is_placed;
-    struct past_change *undone_by;
+    bool is_selected, is_placed, is_undone;
 };
 
 struct file_undo {
@@ -98,12 +97,12 @@ static void skip_undone(struct file_undo *u)
     struct past_change *end = u->changes + u->versions.count;
     for (struct past_change *undo = u->changes; undo < end; undo++) {
         bool is_undo = undo->reverted.n > 0;
-        for (struct past_change *c = undo + 1; is_undo && undo->undone_by == NULL && c < end; c++) {
+        for (struct past_change *c = undo + 1; is_undo && !undo->is_undone && c < end; c++) {
             if (!reverts(undo, c))
                 continue;
             undo->is_selected &= !c->is_selected;
             c->is_selected = false;
-            c->undone_by = undo;
+            c->is_undone = true;
         }
     }
 }
@@ -155,8 +154,9 @@ static void select_changes(struct file_undo *u, const struct st_take_back *reque
 
     /* If an undo was undone, the lines that came back are no work of whoever did that. So both go too. */
     for (struct past_change *c = u->changes; c < u->changes + u->count; c++)
-        if (c->undone_by != NULL && (c->save == NULL || c->reverted.n > 0))
-            c->is_selected = c->undone_by->is_selected = true;
+        for (struct past_change *undo = u->changes; c->is_undone && undo < c; undo++)
+            if ((c->save == NULL || c->reverted.n > 0) && reverts(undo, c))
+                c->is_selected = undo->is_selected = true;
 }
 
 /* --- the states of the file ------------------------------------------------------------------- */
@@ -290,8 +290,8 @@ static int record(struct file_undo *u)
 
 static struct st_taken_item describe(const struct file_undo *u, const char *path)
 {
-    const struct st_file_state *now =
-        (const struct st_file_state *)(const void *)(u->states.p + u->states.n) - 1;
+    const struct st_file_state *first = (const void *)u->states.p;
+    const struct st_file_state *now = first + u->states.n / sizeof *first - 1;
     struct st_str text = st_buf_str(&u->remaining.text);
     struct st_taken_item item = {.name = path,
                                  .present = st_stored_for_reader(now->text),
@@ -303,7 +303,6 @@ static struct st_taken_item describe(const struct file_undo *u, const char *path
     else if (!st_str_equal(now->text, text))
         item.change = "reverted";
 
-    const struct st_file_state *first = (const void *)u->states.p;
     item.why = !first->exists && u->remaining.exists && item.change != NULL ? "others" : NULL;
     return item;
 }

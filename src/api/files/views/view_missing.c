@@ -9,6 +9,7 @@
 #include "api/files/views/view_missing.h"
 
 #include "api/files/recording/appending.h"
+#include "api/files/recording/writers.h"
 #include "engine/eventual/missing_lines.h"
 #include "engine/markdown/view_renderings.h"
 
@@ -36,6 +37,7 @@ static int record_question(strata *s, const char *path, const char *attribute, s
     op.value = ST_STR(ST_MISSING_KEEP);
     op.has_at = true;
     added = added && st_file_ops_add(&ops, ST_STR(""), &op, NULL, 0);
+    (void)st_view_presume_editor(s, path, &ops);
     return added ? st_files_write(s, &ops) : st_lib_no_memory(s);
 }
 
