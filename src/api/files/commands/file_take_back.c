@@ -30,8 +30,8 @@
 struct past_change {
     const struct st_file_version *version;
     const struct st_save *save; /* its last one; NULL: it has no edit, like a deletion */
-    bool is_selected, is_placed;
-    struct past_change *undone_by;
+    struct st_str reverted;     /* from its header */
+    bool is_selected, is_placed, is_undone;
 };
 
 struct file_undo {
@@ -78,8 +78,7 @@ static bool is_authored(const struct st_save *save)
 static bool reverts(const struct past_change *undo, const struct past_change *earlier)
 {
     const struct st_change_origin *origin = &earlier->version->origin;
-    for (struct st_str rest = undo->save != NULL ? undo->save->header.reverted : ST_STR("");
-         rest.n > 0;) {
+    for (struct st_str rest = undo->reverted; rest.n > 0;) {
         struct st_str range = st_take_until(&rest, ','), digits = st_take_until(&range, ':');
         uint64_t replica, from_ms, to_ms;
         bool is_valid = digits.n == 16 && st_parse_hex64(digits.p, &replica) &&
@@ -97,13 +96,13 @@ static void skip_undone(struct file_undo *u)
 {
     struct past_change *end = u->changes + u->versions.count;
     for (struct past_change *undo = u->changes; undo < end; undo++) {
-        bool is_undo = undo->save != NULL && undo->save->header.reverted.n > 0;
-        for (struct past_change *c = undo + 1; is_undo && undo->undone_by == NULL && c < end; c++) {
+        bool is_undo = undo->reverted.n > 0;
+        for (struct past_change *c = undo + 1; is_undo && !undo->is_undone && c < end; c++) {
             if (!reverts(undo, c))
                 continue;
             undo->is_selected &= !c->is_selected;
             c->is_selected = false;
-            c->undone_by = undo;
+            c->is_undone = true;
         }
     }
 }
@@ -134,8 +133,10 @@ static void select_changes(struct file_undo *u, const struct st_take_back *reque
             v->edits_after > 0
                 ? st_saves_get(&u->saves, st_saves_age_of_edit(&u->saves, v->edits_after))
                 : NULL;
-        if (save != NULL && save->time.ms == v->origin.time_ms && v->change != ST_FILE_DELETED)
-            c->save = save;
+        if (save != NULL && save->time.ms == v->origin.time_ms) {
+            c->save = v->change != ST_FILE_DELETED ? save : NULL;
+            c->reverted = save->header.reverted;
+        }
         c->is_selected = is_authored(c->save) && st_take_back_selects(request, users, &v->origin);
     }
     skip_undone(u);
@@ -144,14 +145,18 @@ static void select_changes(struct file_undo *u, const struct st_take_back *reque
         const struct past_change *c = &u->changes[i];
         bool is_import = c->save != NULL && c->save->header.imported != 0;
         u->count = c->is_selected ? i + 1 : u->count;
-        u->is_presumed |= c->is_selected && c->version->origin.writer[0] != '\0' && !is_import;
+        bool has_writer = c->version->origin.writer[0] != '\0' && !is_import;
+        bool is_deletion = c->version->change == ST_FILE_DELETED;
+        bool is_by_agent = st_git_user_of(users, &c->version->origin) == NULL;
+        u->is_presumed |= c->is_selected && (has_writer || (is_deletion && is_by_agent));
     }
     name_selected(u);
 
     /* If an undo was undone, the lines that came back are no work of whoever did that. So both go too. */
     for (struct past_change *c = u->changes; c < u->changes + u->count; c++)
-        if (c->undone_by != NULL && (c->save == NULL || c->save->header.reverted.n > 0))
-            c->is_selected = c->undone_by->is_selected = true;
+        for (struct past_change *undo = u->changes; c->is_undone && undo < c; undo++)
+            if ((c->save == NULL || c->reverted.n > 0) && reverts(undo, c))
+                c->is_selected = undo->is_selected = true;
 }
 
 /* --- the states of the file ------------------------------------------------------------------- */
@@ -264,15 +269,20 @@ static int record(struct file_undo *u)
 {
     struct st_tracked *t = &u->t;
     t->author = t->s->agent;
-    if (!u->remaining.exists)
+    bool has_others = false, undoes_undo = false;
+    for (const struct past_change *c = u->changes; c < u->changes + u->count; c++) {
+        has_others |= !c->is_selected;
+        undoes_undo |= c->is_selected && c->reverted.n > 0;
+    }
+
+    /* An undo holds until a header names it. So a deletion needs one only then. */
+    if (!u->remaining.exists) {
+        t->save.reverted = undoes_undo ? st_buf_str(&u->reverted) : ST_STR("");
         return st_tracked_delete_version(t, t->now.edits);
+    }
 
     /* Somebody else may have chosen the present line endings and mode. */
-    bool has_others = false;
-    for (size_t i = 0; i < u->count; i++)
-        has_others |= !u->changes[i].is_selected;
     uint64_t before_ms = u->versions.list[u->count - 1].origin.time_ms - 1;
-
     st_tracked_collect_past(t, st_buf_str(&u->remaining.text), has_others ? 0 : before_ms);
     t->save.reverted = st_buf_str(&u->reverted);
     return st_tracked_apply_past(t);
@@ -280,8 +290,8 @@ static int record(struct file_undo *u)
 
 static struct st_taken_item describe(const struct file_undo *u, const char *path)
 {
-    const struct st_file_state *now =
-        (const struct st_file_state *)(const void *)(u->states.p + u->states.n) - 1;
+    const struct st_file_state *first = (const void *)u->states.p;
+    const struct st_file_state *now = first + u->states.n / sizeof *first - 1;
     struct st_str text = st_buf_str(&u->remaining.text);
     struct st_taken_item item = {.name = path,
                                  .present = st_stored_for_reader(now->text),
@@ -292,6 +302,8 @@ static struct st_taken_item describe(const struct file_undo *u, const char *path
         item.change = now->exists ? "deleted" : "restored";
     else if (!st_str_equal(now->text, text))
         item.change = "reverted";
+
+    item.why = !first->exists && u->remaining.exists && item.change != NULL ? "others" : NULL;
     return item;
 }
 
@@ -332,7 +344,7 @@ int st_file_take_back(strata *s, const struct st_take_back *request,
         return st_lib_no_memory(s);
 
     struct st_taken_item item = describe(&u, path);
-    item.why = lacks_versions ? dropped.why : NULL;
+    item.why = lacks_versions ? dropped.why : item.why;
     if (item.change != NULL && !request->is_dry_run) {
         (void)st_files_draft_begin(s);
         code = record(&u);
