@@ -151,7 +151,7 @@ revert_to_save() { # revert_to_save FILE REPLICA
     syncs $A $B $A
 
     try 0 -C $A diff --since "$since" --stat
-    same "${lines[0]}|${lines[1]}" 'Ann Lée@laptop: 3 files, +2 -2 lines, 0 tasks|Bob@pi: 1 file, +1 -0 lines, 0 tasks'
+    same "${lines[0]}|${lines[1]}" 'Ann Lée@laptop: 3 files, +2 -2 lines, 0 tasks, 0 queue lines, 0 facts|Bob@pi: 1 file, +1 -0 lines, 0 tasks, 0 queue lines, 0 facts'
     same "$(tail -3 <<<"$output" | tr -s ' ' | paste -sd'|')" 'added new.md +1 -0|deleted old/1.md +0 -1|edited plan.md +2 -1'
     try 0 -C $A diff plan.md --since "$since"
     has "$output" 'plan.md edited by Ann Lée on laptop, Bob on pi'
