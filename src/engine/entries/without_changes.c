@@ -205,8 +205,8 @@ static void add_lines(struct weave *w, size_t start, size_t end, struct st_str a
 }
 
 /* Somebody else has cut this line of a selected change. If they have reworded it, theirs replaces all earlier
- * wordings. Otherwise only similar lines stay away, because any other was not what they have removed. */
-static void follow_cut(struct weave *w, const struct woven_line *cut)
+ * wordings. Otherwise only similar lines stay away. A rewrite has many of those by chance, so there only equal ones do. */
+static void follow_cut(struct weave *w, const struct woven_line *cut, bool is_rewrite)
 {
     bool is_reworded = cut->successor != 0;
     if (is_reworded)
@@ -216,13 +216,13 @@ static void follow_cut(struct weave *w, const struct woven_line *cut)
     for (size_t at = cut->predecessor; at != 0; at = w->lines[at].predecessor) {
         struct woven_line *earlier = &w->lines[at];
         bool has_moved_away = w->lines[earlier->successor].fate != GONE;
-        struct st_str text = earlier->text;
-        struct st_words old = st_words_of(&(struct st_node){.head = text});
-        bool is_replaced = is_reworded || st_str_equal(text, cut->text);
-        if (has_moved_away || (!is_replaced && st_likeness(&old, &words) < REWORDED_LIKENESS))
+        struct st_words old = st_words_of(&(struct st_node){.head = earlier->text});
+        bool is_similar = !is_rewrite && st_likeness(&old, &words) >= REWORDED_LIKENESS;
+        bool is_replaced = is_reworded || st_str_equal(earlier->text, cut->text);
+        if (has_moved_away || !(is_replaced || is_similar))
             return;
         if (!is_replaced && returns(earlier))
-            st_buf_printf(w->overlaps, "the removal of %.*s", (int)text.n, text.p);
+            st_buf_printf(w->overlaps, "removal of %.*s", (int)earlier->text.n, earlier->text.p);
         earlier->fate = GONE;
     }
 }
@@ -262,7 +262,7 @@ static bool add_state(struct weave *w, struct st_str before, struct st_file_stat
     for (struct woven_line *line = w->lines; !state.is_selected && line < w->lines + old_count;
          line++) {
         if (line->cut_in == w->step && line->origin == FROM_SELECTED)
-            follow_cut(w, line);
+            follow_cut(w, line, w->count - old_count > ST_CHANCE_COUNT_MAX);
         if (!state.exists)
             line->fate = GONE;
     }
