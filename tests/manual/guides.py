@@ -207,7 +207,7 @@ def check(text: str) -> tuple[list[str], list[str], str]:
         if step.shown is None:
             continue
 
-        if step.any_order and sorted(shown.splitlines()) == sorted(real.splitlines()):
+        if step.any_order and sorted(comparable(shown).splitlines()) == sorted(comparable(real).splitlines()):
             continue
 
         if not matches(shown, real):

@@ -391,7 +391,7 @@ line 2" >/dev/null
     json '.data.events[5].kind == "beat" and .data.events[5].status == "busy"'
     try 0 log --since "$end" --json
     json '.data.events == [] and .data.more == false'
-    try 2 log --since yesterday
+    try 2 log --since someday
 }
 
 @test "log --follow --json streams one object per line, SIGINT ends it with 130" {

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # taking_back.bats - one selector for `log`, `diff` and `revert`, and taking back an author's changes.
+# shellcheck disable=SC2154 # try() sets $stderr
 
 load ../../../support/helpers
 load ../../../support/remote_ledger
