@@ -50,8 +50,14 @@ adopt() { # adopt STATUS LINE...
     same "$(tasks_of b)" ""
 
     garden a/QUEUE.md .
-    person 0 -C a share --yes
+    syncs a b
+    try 0 -C a view add queue --adopt
+    syncs a b
+    try 0 -C b view add queue --adopt
+    echo '- [ ] from b' >>b/QUEUE.md
+    syncs b a
     has "$(tasks_of a)" "GAR-02 ready [1]"
+    same "$(grep -c 'GAR-02\|from b' a/QUEUE.md)" 2
 }
 
 @test "a machine whose own queue is not understood does not join" {

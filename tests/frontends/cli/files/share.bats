@@ -571,8 +571,8 @@ pull_from_web() { # pull_from_web FOLDER SCRIPT
     put a/QUEUE.md '# Queue' $'- [ ] \xf8eka'
     create
     put a/QUEUE.md '# Queue' '- [ ] řeka'
+    try 0 -C a view add queue --adopt
     syncs a
-    create
     put b/QUEUE.md '# Queue' $'- [ ] \x9eaba'
     try 2 -C b share "$HUB" --yes --name b
     iconv -f CP1250 -t UTF-8 b/QUEUE.md >converted
