@@ -7,6 +7,7 @@
 #include "api/files/saves/new_notes.h"
 
 #include "api/files/decision/line_likeness.h"
+#include "api/files/removals/removal_judge.h"
 #include "api/files/versions/common_entries.h"
 
 #include <sys/param.h>
@@ -51,16 +52,19 @@ static bool keeps_more_than_template(const struct st_file_facts *f, struct st_st
     return kept_count > ST_ROUTINE_LINES_MAX || kept_size > MAX(gone.n, TEMPLATE_SIZE_MAX);
 }
 
-/* The entries of two writers often follow one pattern. So a line that only resembles an entry counts as its new version
- * only beside an entry that the save has kept, and only for one entry. A writer may also save the blank template. */
+/* The entries of two writers often follow one pattern. So lines that only resemble entries count as their new versions
+ * only if each entry can have one, and if they are many or stand beside a kept entry.
+ * A writer may also save the blank template. If that empties a long note, it gets the item of a large removal. */
 static bool are_two_notes(const struct st_file_facts *f, struct st_str gone, struct st_str own,
                           size_t kept_count)
 {
     enum st_format format = st_format_of(f->path);
-    bool may_be_revision = kept_count > 0 && st_line_count(gone) <= st_line_count(own);
+    size_t gone_count = st_line_count(gone);
+    bool is_unlikely_chance = kept_count > 0 || gone_count > ST_ROUTINE_LINES_MAX;
+    bool may_be_revision = is_unlikely_chance && gone_count <= st_line_count(own);
     enum st_line_likeness version = may_be_revision ? ST_LINES_RESEMBLE : ST_LINE_CORRECTS;
-    bool may_be_new =
-        st_lines_have_own_entry(format, own, gone, version) || st_has_empty_section(f->text);
+    bool is_blank = st_has_empty_section(f->text) && gone_count < ST_LOST_LINES_MIN;
+    bool may_be_new = is_blank || st_lines_have_own_entry(format, own, gone, version);
     return may_be_new && st_lines_have_own_entry(format, gone, own, version);
 }
 
