@@ -53,14 +53,16 @@ static bool keeps_more_than_template(const struct st_file_facts *f, struct st_st
 }
 
 /* The entries of two writers often follow one pattern. So lines that only resemble entries count as their new versions
- * only if each entry can have one, and if they are many or stand beside a kept entry.
+ * only if each entry can have one, and if they stand beside a kept entry, are many, or are just one sentence.
  * A writer may also save the blank template. If that empties a long note, it gets the item of a large removal. */
 static bool are_two_notes(const struct st_file_facts *f, struct st_str gone, struct st_str own,
                           size_t kept_count)
 {
     enum st_format format = st_format_of(f->path);
     size_t gone_count = st_line_count(gone);
-    bool is_unlikely_chance = kept_count > 0 || gone_count > ST_ROUTINE_LINES_MAX;
+    bool is_one_sentence = gone_count == 1 && st_line_label(gone).n == 0;
+    bool is_unlikely_chance =
+        kept_count > 0 || is_one_sentence || gone_count > ST_ROUTINE_LINES_MAX;
     bool may_be_revision = is_unlikely_chance && gone_count <= st_line_count(own);
     enum st_line_likeness version = may_be_revision ? ST_LINES_RESEMBLE : ST_LINE_CORRECTS;
     bool is_blank = st_has_empty_section(f->text) && gone_count < ST_LOST_LINES_MIN;

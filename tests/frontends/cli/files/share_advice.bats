@@ -25,10 +25,10 @@ END
     URL=git@example.invalid:$HUB
 }
 
-@test "the question has four steps, only the first machine commits, and the last line sets up notifications" {
+@test "the question has five steps, only the first machine commits, and the last line sets up notifications" {
     put a/QUEUE.md '- [ ] rent'
     create --except private/
-    same "$(sed -n '/^This will/,/^Leaves/p' <<<"$output" | grep -c '^  ')" 4
+    same "$(sed -n '/^This will/,/^Leaves/p' <<<"$output" | grep -c '^  ')" 5
     has "$output" "The service is set up"
     has "${lines[-1]}" "strata notify add"
     local first=$output
