@@ -167,7 +167,8 @@ static void describe_missing(strata *s, struct found_case *c)
     const char *name = out_json_get(c->evidence, "name");
     offer_removal(c, name);
 
-    struct case_answer answer = {"link", "It means that task", .call = {{"dep", "add"}, {name}}};
+    struct case_answer answer = {"link", "It means that task",
+                                 .call = {{"dep", "add"}, .options = {name}}};
     if (is_deleted(s, name))
         answer = (struct case_answer){"reopen", "Reopen it", .call = {{"reopen"}, .subject = name}};
     if (strcmp(name, c->subject) != 0 && show_task(s, c, name))
