@@ -105,7 +105,7 @@ tasks() {
 @test "a filtered timeline does not put the other events into words" {
     command -v valgrind >/dev/null || skip "needs valgrind"
     [ -z "${STRATA_SANITIZE:-}" ] || skip "valgrind cannot run a sanitized program"
-    strata add first --agent bob
+    strata --agent bob add first
     facts 3000
 
     local all
