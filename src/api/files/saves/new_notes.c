@@ -7,7 +7,6 @@
 #include "api/files/saves/new_notes.h"
 
 #include "api/files/decision/line_likeness.h"
-#include "api/files/removals/removal_judge.h"
 #include "api/files/versions/common_entries.h"
 
 #include <sys/param.h>
@@ -65,7 +64,7 @@ static bool are_two_notes(const struct st_file_facts *f, struct st_str gone, str
         kept_count > 0 || is_one_sentence || gone_count > ST_ROUTINE_LINES_MAX;
     bool may_be_revision = is_unlikely_chance && gone_count <= st_line_count(own);
     enum st_line_likeness version = may_be_revision ? ST_LINES_RESEMBLE : ST_LINE_CORRECTS;
-    bool is_blank = st_has_empty_section(f->text) && gone_count < ST_LOST_LINES_MIN;
+    bool is_blank = st_has_empty_section(f->text) && gone_count < ST_ROUTINE_LINES_MAX;
     bool may_be_new = is_blank || st_lines_have_own_entry(format, own, gone, version);
     return may_be_new && st_lines_have_own_entry(format, gone, own, version);
 }
