@@ -45,13 +45,16 @@ TABLE = [
     Row("state/views/files", "is damaged", ["emptied"]),
     Row("state/views/tracked", "is damaged", ["emptied"]),
 
+    # Without this list, `pending` asks again about each ignored file that is shared.
+    Row("state/views/ignored-shared"),
+
     # These are rebuilt, or protect nothing.
     Row("state/once-tools", "does not agree with the rules"),
     Row("state/redacted", "redaction is unfinished", ["removed"]),
     *(Row(f"state/{name}") for name in [
         "once-tools.seal", "landing-texts", "index-12.db*", "schedule", "rewritten", "backups", "version", "volume", "unused", "migrated",
         "witness/*", "*.lock", "agents/*", "board/*", "reads/*", "sessions/*", "told-*/*", "views/lock", "output/*",
-        "views/git-index", "views/git-position", "views/grants/*",
+        "views/git-index", "views/git-position", "views/grants/*", "views/marks/*",
         "strong/index-12.db*", "strong/claims/*", "strong/run/*", "strong/witness/*", "strong/volume", "strong/unused"]),
     *(Row(f"user/{name}") for name in [
         "serve/*/notify/*.added", "serve/*/notify/*.progress", "serve/*/notify/last", "serve/*/notify/lock",

@@ -73,6 +73,12 @@ class Operator:
     def forget_guesses(self) -> None:
         self.old_guesses |= {item.id for item in pending(self.first) if item.kind == "unseen"}
 
+    def close_offers(self) -> None:
+        """Such an item is only on the replica of its save, and would count as one of the next accident."""
+        for replica in self.transport.replicas:
+            for path in {item.path for item in pending(replica) if item.kind == "guessed"}:
+                replica.ask("track", path)
+
     def answer(self) -> None:
         """One answer may settle or change other items, so it lists them again each time."""
         answered: set[Item] = set()

@@ -38,6 +38,7 @@ def play_round(operator: Operator, play: Play) -> list[str]:
 
 def play_accidents(operator: Operator, texts: Texts, names: list[str], seed: str) -> list[str]:
     operator.answer()
+    operator.close_offers()
     breaches: list[str] = []
     for name in texts.chance.sample(names, len(names)):
         texts.chance.seed(f"{seed} {name}")
