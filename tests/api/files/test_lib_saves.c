@@ -337,6 +337,7 @@ static void test_new_notes(void **state)
         {"# Ida\n- no nuts\n", "# Ida\n- no nuts\n- likes tea\n",
          "# Ida\n- has a dog\n- likes tea\n", "offer", "no nuts"},
         /* These are edits. */
+        {"- no nuts\n- likes tea\n#people\n", NULL, "- no nuts\n#people\n", "", NULL},
         {LONG_TEXT "- no nuts\n", NULL, LONG_TEXT "- has a dog\n", "", NULL},
         {"# Ida\n- no nuts\n", NULL, "# Ida\n- no nuts\n- has a dog\n", "", NULL},
         {"# Ida\n- no nuts\n- likes tea\n", NULL, "# Ida\n- no nuts\n", "", NULL},

@@ -258,11 +258,9 @@ bool st_lines_have_own_entry(enum st_format format, struct st_str lines, struct 
 
 bool st_has_empty_section(struct st_str text)
 {
-    size_t empty_level = 0; /* of the last line, if that is a heading */
+    unsigned empty_level = 0; /* of the last line, if that is a heading */
     for (struct st_str line; st_line_next(&text, &line);) {
-        size_t level = 0;
-        while (level < line.n && line.p[level] == '#')
-            level++;
+        unsigned level = st_heading_level(line);
         if (level > 0 && level <= empty_level)
             return true;
         if (st_line_trim(line).n > 0)
