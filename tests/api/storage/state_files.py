@@ -45,7 +45,7 @@ TABLE = [
     Row("state/views/files", "is damaged", ["emptied"]),
     Row("state/views/tracked", "is damaged", ["emptied"]),
 
-    # Without this list, `pending` asks again about each ignored file that is shared.
+    # A missing list looks like that of an upgrade. So its files sync again, and `pending` says so and asks.
     Row("state/views/ignored-shared"),
 
     # These are rebuilt, or protect nothing.
