@@ -8,6 +8,7 @@
 
 #include "api/files/git/file_questions.h"
 #include "api/files/views/adopted_layout.h"
+#include "api/files/views/adopted_task_notes.h"
 #include "api/files/views/views.h"
 #include "api/tasks/task_unclear_dependencies.h"
 
@@ -145,7 +146,9 @@ static int write_shared(struct st_queue_update *u, struct st_queue_file *own, st
     int code = st_adopted_layout_compose(u->s, u->e, own, &shared);
     if (code != STRATA_OK && code != STRATA_LIMIT)
         return code;
-    return write_version(u, code == STRATA_OK ? &shared.file : own, true, u->next->version, text);
+
+    code = write_version(u, code == STRATA_OK ? &shared.file : own, true, u->next->version, text);
+    return code == STRATA_OK ? st_adopted_merge_task_notes(u, *text) : code;
 }
 
 /* A text that is no edit of a version comes from a checkout or an adoption, and may be meant to replace

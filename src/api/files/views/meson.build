@@ -10,6 +10,7 @@ library_sources += files(
   'adopted_pull.c',
   'adopted_queue.c',
   'adopted_replay.c',
+  'adopted_task_notes.c',
   'adopted_tasks.c',
   'adopted_version.c',
   'taken_commits.c',

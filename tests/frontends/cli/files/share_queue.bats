@@ -49,3 +49,43 @@ is_note() {
     is_note a
     try 0 -C a view add queue --adopt --file QUEUE.md
 }
+
+share_task_with_note() {
+    put a/QUEUE.md '# Queue' '' '- [ ] rent' '  - 900 a month' '- [ ] milk'
+    create
+    join
+    syncs a b a
+}
+
+has_notes() { # has_notes TEXT...: on both machines, in the file and in the task, and nothing is pending
+    for machine in a b; do
+        same "$(strata -C $machine pending --json | jq -c .data.cases)" '[]'
+        for text; do
+            same "$(grep -c "$text" $machine/QUEUE.md)" 1
+            has "$(strata -C $machine show 1)" "$text"
+        done
+    done
+}
+
+@test "notes that two machines write below one task merge as in a plain note" {
+    share_task_with_note
+    sed -i '/900/a\  - ask the landlord' a/QUEUE.md
+    sed -i '/900/a\  - due on Friday' b/QUEUE.md
+    syncs a b a b
+    has_notes '900 a month' 'ask the landlord' 'due on Friday'
+
+    sed -i 's/900/950/' a/QUEUE.md
+    sed -i '/milk/i\  - pay by transfer' b/QUEUE.md
+    syncs a b a b
+    has_notes '950 a month' 'pay by transfer'
+    run ! grep 900 <(strata -C a show 1 --json | jq .data.data)
+}
+
+@test "a task's text that a command has set, and the file lacks, stays a conflict" {
+    share_task_with_note
+    sed -i '/900/a\  - ask the landlord' a/QUEUE.md
+    try 0 -C b update 1 --data 'we have moved out'
+    syncs a b a b
+    has "$(strata -C a pending)" 'we have moved out'
+    has "$(strata -C b pending)" 'ask the landlord'
+}
