@@ -102,7 +102,13 @@ static enum st_code event_of(strata *s, const struct st_past_op *past, bool merg
 struct visited_event {
     strata_event event; /* comes first, so that a pointer to it leads here */
     struct st_save_header save;
+    bool is_undo;
 };
+
+bool st_event_is_undo(const strata_event *e)
+{
+    return ((const struct visited_event *)e)->is_undo;
+}
 
 const char *st_event_presumed_writer(const strata_event *e)
 {
@@ -133,8 +139,11 @@ static int visit_events(strata *s, uint64_t *next, uint64_t last, size_t limit, 
         size_t following = past.entry.op + 1;
         bool precedes_header =
             following < past.record.op_count && past.record.ops[following].kind == ST_OP_SAVE;
-        if (is_event && past.record.ops[past.entry.op].kind == ST_OP_EDIT)
-            (void)st_save_header_read(&past.record, &e.save);
+        struct st_save_header header;
+        (void)st_save_header_read(&past.record, &header);
+        e.is_undo = (header.flags & ST_SAVE_UNDO) != 0;
+        if (past.record.ops[past.entry.op].kind == ST_OP_EDIT)
+            e.save = header;
         if (is_event)
             got = event_of(s, &past, merges_copies, &e.event);
         if (got != ST_OK)

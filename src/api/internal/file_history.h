@@ -26,6 +26,8 @@ struct st_change_origin st_change_origin(const char *agent, const char *replica,
 
 /* Only for an event that st_events_between() is visiting, which lends the name. "": there is none. */
 const char *st_event_presumed_writer(const strata_event *e);
+/* For the same events: whether `revert` has set this attribute back. */
+bool st_event_is_undo(const strata_event *e);
 
 /* The Git users that the replicas have named. All zero: none. */
 struct st_git_users {

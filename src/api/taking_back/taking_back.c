@@ -3,7 +3,7 @@
  *
  * A fact, a field of a task, a file's mode and a line of a queue's layout are all attributes, so one rule serves them:
  * the earlier value returns, unless somebody else has written since. The undo is such a write, so a second run
- * changes nothing.
+ * changes nothing. But a value that an undo brings back belongs to its first author again.
  */
 #include "api/facts/facts.h"
 #include "api/files/commands/file_take_back.h"
@@ -27,17 +27,23 @@ static void undo_release(struct st_taking *u)
     st_arena_reset(&u->arena);
 }
 
+static int read_as_of(struct st_taking *u, const struct st_taken_target *t, uint64_t as_of_ms,
+                      strata_attribute *then, strata_attribute *now)
+{
+    int code = st_lib_begin(u->s);
+    if (code != STRATA_OK)
+        return code;
+    enum st_code got = st_history_as_of(u->s, t->entity, t->attribute, as_of_ms, then);
+    if (got == ST_OK)
+        got = st_history_as_of(u->s, t->entity, t->attribute, UINT64_MAX, now);
+    return st_lib_end_with(u->s, got);
+}
+
 int st_target_read(struct st_taking *u, const struct st_taken_target *t, strata_attribute *then,
                    strata_attribute *now)
 {
     uint64_t before_ms = MAX(t->first_ms - 1, st_target_is_overwritten(t) ? 0 : t->other_ms);
-    int code = st_lib_begin(u->s);
-    if (code != STRATA_OK)
-        return code;
-    enum st_code got = st_history_as_of(u->s, t->entity, t->attribute, before_ms, then);
-    if (got == ST_OK)
-        got = st_history_as_of(u->s, t->entity, t->attribute, UINT64_MAX, now);
-    return st_lib_end_with(u->s, got);
+    return read_as_of(u, t, before_ms, then, now);
 }
 
 void st_target_collect(struct st_taking *u, const struct st_taken_target *t, enum st_op_kind kind,
@@ -58,6 +64,35 @@ static bool is_missing_in(const strata_attribute *other, const struct st_taken_t
             return false;
     return item->kind != STRATA_ITEM_ABSENT &&
            (t->member[0] == '\0' || strcmp(t->member, item->value) == 0);
+}
+
+static int has_value_of(struct st_taking *u, const struct st_taken_target *t, uint64_t time_ms,
+                        bool *out)
+{
+    strata_attribute then, now;
+    int code = read_as_of(u, t, time_ms, &then, &now);
+    *out = code == STRATA_OK;
+    for (size_t i = 0; *out && i < now.count + then.count; i++)
+        *out = i < now.count ? !is_missing_in(&then, t, &now.items[i])
+                             : !is_missing_in(&now, t, &then.items[i - now.count]);
+    return code;
+}
+
+/* If an undo has brought the selected value back, the writes since then are no later changes. */
+static int forget_undone_writes(struct st_taking *u, struct st_taken_target *t)
+{
+    if (t->first_ms == 0 || t->attribute[0] == '\0' || t->other_ms == t->other_authored_ms)
+        return STRATA_OK;
+
+    uint64_t selected_ms = t->authored_ms != 0 ? t->authored_ms : t->last_ms;
+    bool has_later_author = t->other_authored_ms >= selected_ms;
+    bool is_selected = !st_target_is_overwritten(t), is_of_other = false;
+    int code = is_selected ? STRATA_OK : has_value_of(u, t, selected_ms, &is_selected);
+    if (code == STRATA_OK && has_later_author)
+        code = has_value_of(u, t, t->other_authored_ms, &is_of_other);
+    if (is_selected && !is_of_other)
+        t->other_ms = has_later_author ? t->earlier_ms : t->other_authored_ms;
+    return code;
 }
 
 static void add_to_diff(struct st_buf *diff, const struct st_taken_target *t, char sign,
@@ -158,7 +193,8 @@ static int write_collected(struct st_taking *u, const struct st_file_entry *queu
         return st_lib_no_memory(u->s);
     if (ops.count == 0 || u->request->is_dry_run)
         return STRATA_OK;
-    return queue != NULL ? st_adopted_layout_write(u->s, queue, &ops) : st_files_write(u->s, &ops);
+    return queue != NULL ? st_adopted_layout_write(u->s, queue, &ops)
+                         : st_files_write_undo(u->s, &ops);
 }
 
 static int take_back_tasks_and_facts(struct st_taking *u)
@@ -217,6 +253,8 @@ static int take_back(struct st_taking *u, uint64_t *end)
 
     st_removals_are_ordered(u->s);
     code = st_taking_find_targets(u, *end);
+    for (size_t i = 0; code == STRATA_OK && i < u->count; i++)
+        code = forget_undone_writes(u, &u->targets[i]);
     if (code == STRATA_OK)
         code = take_back_tasks_and_facts(u);
     for (size_t i = 0; code == STRATA_OK && i < u->map.count; i++)

@@ -93,7 +93,7 @@ int st_taking_find_places(struct st_taking *u)
 struct seen_write {
     const strata_event *event;
     uint64_t replica;
-    bool is_selected, is_by_agent;
+    bool is_selected, is_by_agent, is_undo;
 };
 
 static void note_write(struct st_taking *u, struct seen_write w, const char *entity,
@@ -112,7 +112,12 @@ static void note_write(struct st_taking *u, struct seen_write w, const char *ent
 
     struct st_taken_target *t = &u->targets[*number - 1];
     uint64_t *latest_ms = w.is_selected ? &t->last_ms : &t->other_ms;
+    uint64_t *authored_ms = w.is_selected ? &t->authored_ms : &t->other_authored_ms;
     *latest_ms = MAX(*latest_ms, w.event->time_ms);
+    if (!w.is_undo)
+        *authored_ms = MAX(*authored_ms, w.event->time_ms);
+    if (t->other_authored_ms < t->authored_ms)
+        t->earlier_ms = t->other_authored_ms;
     if (w.is_selected && (t->first_ms == 0 || w.event->time_ms < t->first_ms)) {
         t->first_ms = w.event->time_ms;
         t->replica = w.replica;
@@ -133,7 +138,8 @@ static void forget_adoption(struct st_taking *u, uint64_t replica)
         bool is_of_queue = t->entity[0] == '#' || strcmp(t->entity, ST_LAYOUT_ENTITY) == 0;
         if (is_of_queue && t->replica == replica)
             *t = (struct st_taken_target){t->entity, t->attribute, t->member,
-                                          .other_ms = t->other_ms};
+                                          .other_ms = t->other_ms,
+                                          .other_authored_ms = t->other_authored_ms};
     }
 }
 
@@ -165,7 +171,7 @@ static int note_event(void *arg, const strata_event *e)
     strcpy(origin.writer, st_event_presumed_writer(e));
     struct seen_write w = {e, origin.replica_id,
                            st_take_back_selects(u->request, &u->users, &origin),
-                           st_git_user_of(&u->users, &origin) == NULL};
+                           st_git_user_of(&u->users, &origin) == NULL, st_event_is_undo(e)};
 
     struct st_str entity = st_str_of(e->entity);
     enum st_entity_kind kind = st_entity_kind(entity);

@@ -61,7 +61,7 @@ static int plan_task(struct st_taking *u, struct st_taken_target *task)
 
     task->why = why_state_stays(u, task, &t);
     bool has_later_change =
-        task->is_added ? task->other_ms != 0 : st_target_is_overwritten(written);
+        task->is_added ? task->other_authored_ms != 0 : st_target_is_overwritten(written);
     if (task->why == NULL && has_later_change)
         task->why = "changed";
     task->state = task->why == NULL ? state : NULL;

@@ -13,6 +13,9 @@ struct st_taken_target {
     const char *entity, *attribute, *member; /* "": the whole entity, or the whole attribute */
     uint64_t first_ms, last_ms;              /* of the selected writes; 0: there are none */
     uint64_t other_ms;                       /* the latest write of anybody else */
+    /* These leave out what an undo has written, since that is an earlier value. */
+    uint64_t authored_ms, other_authored_ms; /* as last_ms and other_ms */
+    uint64_t earlier_ms;                     /* the last write of another before authored_ms */
     uint64_t replica;                        /* of the first selected write */
     const char *heading_position; /* of a queue's heading that such a write has removed */
 

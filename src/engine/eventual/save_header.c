@@ -8,7 +8,7 @@
 /* In the order of their bits. */
 static const char *const flag_words[] = {"continues", "anew",     "restored",   "whole",
                                          "unmerged",  "full",     "unfinished", "verify",
-                                         "typed",     "appended", "adopted"};
+                                         "typed",     "appended", "adopted",    "undo"};
 #define FLAG_COUNT (sizeof flag_words / sizeof *flag_words)
 #define UNDOES     "undoes:"
 #define REVERTS    "reverts:"

@@ -41,6 +41,8 @@ enum st_save_flag {
         256, /* "typed": a writer has made its new lines here. No commit, copy or answer has brought them. */
     ST_SAVE_APPENDED = 512, /* "appended": `strata append` has typed them, so not even `cp` has */
     ST_SAVE_ADOPTED = 1024, /* "adopted": the file had this text before its replica tracked it */
+    /* "undo": `revert` has written the record's attributes. Such a record has no edit, and so is no save. */
+    ST_SAVE_UNDO = 2048,
 };
 
 struct st_save_header {

@@ -51,13 +51,18 @@ struct unwritten {
     struct st_save_header save;
 };
 
+static bool is_undo(const struct unwritten *rest)
+{
+    return (rest->save.flags & ST_SAVE_UNDO) != 0;
+}
+
 /* Takes those of the next record, and leaves room for a header. */
 static struct st_record take_record(strata *s, struct unwritten *rest, struct st_op *batch)
 {
     struct st_str agent = rest->list->agent;
     struct st_record r = {.agent = agent.n > 0 ? agent : st_str_of(s->files->agent), .ops = batch};
     size_t weight = rest->save.parent_count * DOT_SIZE;
-    size_t count_max = ST_RECORD_OPS_MAX - (rest->edit_count > 0);
+    size_t count_max = ST_RECORD_OPS_MAX - (size_t)(rest->edit_count > 0 || is_undo(rest));
     for (; rest->count > 0 && r.op_count < count_max; rest->list++, rest->count--) {
         weight += op_weight(&rest->list->op);
         if (!st_str_equal(rest->list->agent, agent) ||
@@ -73,7 +78,7 @@ static void add_header(struct unwritten *rest, struct st_record *r, struct st_bu
     size_t edit_count = 0;
     for (size_t i = 0; i < r->op_count; i++)
         edit_count += r->ops[i].kind == ST_OP_EDIT;
-    if (edit_count == 0)
+    if (edit_count == 0 && !is_undo(rest))
         return;
 
     struct st_save_header part = rest->save;
@@ -139,6 +144,12 @@ int st_files_write(strata *s, const struct st_file_ops *ops)
 {
     size_t written;
     return st_files_write_counting(s, ops, &written);
+}
+
+int st_files_write_undo(strata *s, const struct st_file_ops *ops)
+{
+    int code = st_files_append_save(s, ops, &(struct st_save_header){.flags = ST_SAVE_UNDO});
+    return code == STRATA_OK ? st_files_flush(s) : code;
 }
 
 bool st_op_is_file_deletion(struct st_str attribute, struct st_str member)

@@ -6,6 +6,8 @@
 
 /* Appends the operations and flushes. Consecutive ones of one agent share a record if they fit. */
 [[nodiscard]] int st_files_write(strata *s, const struct st_file_ops *ops);
+/* The same for attributes that go back to earlier values; see ST_SAVE_UNDO. */
+[[nodiscard]] int st_files_write_undo(strata *s, const struct st_file_ops *ops);
 /* The same. The first *written operations are in the log, also after an error. */
 [[nodiscard]] int st_files_write_counting(strata *s, const struct st_file_ops *ops,
                                           size_t *written);

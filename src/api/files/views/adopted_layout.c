@@ -188,7 +188,7 @@ int st_adopted_layout_write(strata *s, const struct st_file_entry *e, const stru
         code = st_tracked_record_lines(&r.prose, shown, ST_ACTION_RECORD, ST_BASE_CURRENT, 0);
     if (code == STRATA_OK && changes_prose)
         code = st_tracked_record_order(&r.prose, saved, &order);
-    return code == STRATA_OK ? st_files_write(s, ops) : code;
+    return code == STRATA_OK ? st_files_write_undo(s, ops) : code;
 }
 
 /* If `lacks` is not NULL and the layout lacks some of `local`, it only reports that. */

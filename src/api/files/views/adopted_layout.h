@@ -25,7 +25,7 @@ struct st_layout_outcome {
 int st_adopted_layout_compose(strata *s, const struct st_file_entry *e,
                               const struct st_queue_file *local, struct st_queue_version *out);
 
-/* Writes operations on the layout that no edit of the file has made, and makes the same change to the prose. */
+/* Writes an undo's operations on the layout, and makes the same change to the prose. */
 [[nodiscard]] int st_adopted_layout_write(strata *s, const struct st_file_entry *e,
                                           const struct st_file_ops *ops);
 
