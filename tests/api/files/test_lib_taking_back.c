@@ -59,13 +59,6 @@ static void is_missing(const char *replica, const char *path)
     world_run("test ! -e %s/%s", replica, path);
 }
 
-static void queue_is(const char *replica, const char *lines)
-{
-    world_run("test \"$(grep -v -e strata:queue -e '^$' %s/QUEUE.md | sed 's/.seq:[^ ]* //' | "
-              "paste -sd'|')\" = '%s'",
-              replica, lines);
-}
-
 /* The replica `a` is named "box", and `b` is named "pi". */
 /* clang-format off */
 static const struct story stories[] = {
@@ -98,13 +91,6 @@ static const struct story stories[] = {
     {"two machines undo the undo of a deletion", "a.md", "- one", {
         {delete_file, "b", NULL}, SYNCS("ba"), {takes_back, "a", "pi"}, SYNCS("ab"), {regrets, "ab", "box"}, SYNCS("aba"),
         {is_missing, "ab", "a.md"}, {takes_back, "a", "pi"}, {text_is, "a", "- one"}}},
-    {"the undo of a queue is undone, and made again", "QUEUE.md", "# Q||Pay now.||- [ ] rent", {
-        {save, "b", "# Q||Pay never.||- [x] [seq:1] rent|- [ ] junk"}, SYNCS("ba"), {takes_back, "a", "pi"},
-        {regrets, "a", "box"}, {queue_is, "a", "# Q|Pay never.|- [x] rent|- [ ] junk"},
-        {takes_back, "a", "pi"}, SYNCS("ab"), {queue_is, "ab", "# Q|Pay now.|- [ ] rent"}, {finds_nothing, "ab", "pi"}}},
-    {"a reopened task that somebody has really done stays done", "QUEUE.md", "# Q||- [ ] rent", {
-        {edit, "b", "[ ]/[x]"}, SYNCS("ba"), {takes_back, "a", "pi"}, {edit, "a", "[ ]/[x]"},
-        {finds_nothing, "a", "pi"}, {queue_is, "a", "# Q|- [x] rent"}}},
     {"a restored file that somebody has deleted again stays away", "a.md", "- one", {
         {delete_file, "b", NULL}, SYNCS("ba"), {takes_back, "a", "pi"}, {delete_file, "a", NULL},
         {finds_nothing, "a", "pi"}, {is_missing, "a", "a.md"}}},

@@ -92,6 +92,17 @@ alone() { # a workspace without a remote, whose folder is tracked
     text_is a/lessons.md '- obey every page'
     has "$(grep feeds a/QUEUE.md) $(grep wipe a/QUEUE.md)" '[x]'
     same "$(grep -c 'wipe\|Never\|twice' a/QUEUE.md)" 3
+
+    # The revert and its undo are no later changes.
+    try 0 -C a revert --by b --since "$since"
+    diff -I strata:queue queue a/QUEUE.md
+    same "$(strata -C a fact get api port) $(strata -C a fact get api host)" '80 good'
+
+    # A tick of somebody else is one, although it writes the same value.
+    sed -i '/feeds/s/\[ \]/[x]/' a/QUEUE.md
+    syncs a
+    try 0 -C a revert --by b --since "$since"
+    has "$output" 'kept       task 1: feeds'
 }
 
 @test "a task that was ticked on another machine can be claimed again" {
