@@ -91,6 +91,11 @@ static const struct story stories[] = {
     {"two machines undo the undo of a deletion", "a.md", "- one", {
         {delete_file, "b", NULL}, SYNCS("ba"), {takes_back, "a", "pi"}, SYNCS("ab"), {regrets, "ab", "box"}, SYNCS("aba"),
         {is_missing, "ab", "a.md"}, {takes_back, "a", "pi"}, {text_is, "a", "- one"}}},
+    {"the undo of an empty file's deletion is undone, and made again", "a.md", "- one", {
+        {shell, "a", "touch b.md"}, SYNCS("ab"), {shell, "b", "rm b.md"}, SYNCS("ba"), {takes_back, "a", "pi"},
+        {regrets, "a", "box"}, {is_missing, "a", "b.md"}, {takes_back, "a", "pi"}, SYNCS("ab"),
+        {shell, "ab", "test -f b.md && test ! -s b.md"}, IN("b.md"), {save, "b", "- two"}, SYNCS("ba"),
+        {text_is, "a", "- two"}, {nothing_is_pending, "ab", NULL}}},
     {"a restored file that somebody has deleted again stays away", "a.md", "- one", {
         {delete_file, "b", NULL}, SYNCS("ba"), {takes_back, "a", "pi"}, {delete_file, "a", NULL},
         {finds_nothing, "a", "pi"}, {is_missing, "a", "a.md"}}},

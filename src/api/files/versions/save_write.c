@@ -39,7 +39,7 @@ static bool needs_save(const struct st_tracked *t)
     if (st_tracked_count_edits(t) > 0)
         return true;
 
-    bool has_flag = t->save.flags != 0 && t->now.edits > 0;
+    bool has_flag = t->save.flags != 0 && (t->now.edits > 0 || t->save.reverted.n > 0);
     return has_flag || (t->merge.has_merged && changes_conflicts(t) && !t->is_deleted);
 }
 
