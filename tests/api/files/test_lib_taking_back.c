@@ -96,6 +96,9 @@ static const struct story stories[] = {
         {regrets, "a", "box"}, {is_missing, "a", "b.md"}, {takes_back, "a", "pi"}, SYNCS("ab"),
         {shell, "ab", "test -f b.md && test ! -s b.md"}, IN("b.md"), {save, "b", "- two"}, SYNCS("ba"),
         {text_is, "a", "- two"}, {nothing_is_pending, "ab", NULL}}},
+    {"two machines make an undone undo again", "a.md", "- one", {
+        IN("new.json"), {save, "b", "{}"}, SYNCS("ba"), {takes_back, "a", "pi"}, {regrets, "a", "box"}, SYNCS("ab"),
+        {takes_back, "ab", "pi"}, SYNCS("aba"), {finds_nothing, "ab", "pi"}, {is_missing, "ab", "new.json"}}},
     {"a restored file that somebody has deleted again stays away", "a.md", "- one", {
         {delete_file, "b", NULL}, SYNCS("ba"), {takes_back, "a", "pi"}, {delete_file, "a", NULL},
         {finds_nothing, "a", "pi"}, {is_missing, "a", "a.md"}}},

@@ -31,6 +31,7 @@ struct past_change {
     const struct st_file_version *version;
     const struct st_save *save; /* its last one; NULL: it has no edit, like a deletion */
     struct st_str reverted;     /* from its header */
+    bool fits;                  /* the request, even if it is undone */
     bool is_selected, is_placed, is_undone;
 };
 
@@ -100,7 +101,7 @@ static void skip_undone(struct file_undo *u)
         for (struct past_change *c = undo + 1; is_undo && !undo->is_undone && c < end; c++) {
             if (!reverts(undo, c))
                 continue;
-            undo->is_selected &= !c->is_selected;
+            undo->is_selected &= !c->fits;
             c->is_selected = false;
             c->is_undone = true;
         }
@@ -137,7 +138,8 @@ static void select_changes(struct file_undo *u, const struct st_take_back *reque
             c->save = v->change != ST_FILE_DELETED ? save : NULL;
             c->reverted = save->header.reverted;
         }
-        c->is_selected = is_authored(c->save) && st_take_back_selects(request, users, &v->origin);
+        c->fits = is_authored(c->save) && st_take_back_selects(request, users, &v->origin);
+        c->is_selected = c->fits;
     }
     skip_undone(u);
 
