@@ -54,6 +54,18 @@ static void regrets(const char *replica, const char *by)
     last_undo = undo;
 }
 
+static uint64_t period_ms;
+
+static void starts_period(const char *, const char *)
+{
+    period_ms = (uint64_t)world_clock_ms;
+}
+
+static void takes_back_period(const char *replica, const char *by)
+{
+    assert_true(take_back_as(replica, (struct st_take_back){by, .since_ms = period_ms}) > 0);
+}
+
 static void is_missing(const char *replica, const char *path)
 {
     world_run("test ! -e %s/%s", replica, path);
@@ -99,6 +111,16 @@ static const struct story stories[] = {
     {"two machines make an undone undo again", "a.md", "- one", {
         IN("new.json"), {save, "b", "{}"}, SYNCS("ba"), {takes_back, "a", "pi"}, {regrets, "a", "box"}, SYNCS("ab"),
         {takes_back, "ab", "pi"}, SYNCS("aba"), {finds_nothing, "ab", "pi"}, {is_missing, "ab", "new.json"}}},
+    {"two authors in turn, and the first again", "a.md", "- on Monday|- tea", {
+        {save, "b", "- on Doomsday|- tea|- bad"}, SYNCS("ba"), {save, "a", "- on Doomsday at 9|- tea"},
+        {finds_nothing, "a", "pi"}, {takes_back, "a", "box"}, {takes_back, "a", "pi"}, {text_is, "a", "- on Monday|- tea"}}},
+    {"the second undo brings back nothing of the first author", "a.md", "- on Monday|- tea", {
+        {save, "b", "- on Doomsday|- tea|- bad"}, SYNCS("ba"), {starts_period, "a", NULL},
+        {edit, "a", "Doomsday/Doomsday at 9"}, SYNCS("ab"), {append, "b", "- worse"}, {takes_back, "b", "pi"},
+        {takes_back_period, "b", "box"}, {text_is, "b", "- on Monday|- tea"}}},
+    {"an undo that began before the author's change still holds", "a.md", "- one|- two", {
+        {append, "a", "- junk"}, SYNCS("ab"), {starts_period, "a", NULL}, {edit, "b", "one/bad"}, SYNCS("ba"),
+        {append, "a", "- more junk"}, {takes_back, "a", "box"}, {takes_back_period, "a", "pi"}, {text_is, "a", "- one|- two"}}},
     {"a restored file that somebody has deleted again stays away", "a.md", "- one", {
         {delete_file, "b", NULL}, SYNCS("ba"), {takes_back, "a", "pi"}, {delete_file, "a", NULL},
         {finds_nothing, "a", "pi"}, {is_missing, "a", "a.md"}}},

@@ -41,6 +41,7 @@ struct file_undo {
     struct st_saves saves;
     struct past_change *changes; /* one for each version, the newest first */
     size_t count;                /* up to the oldest selected one */
+    uint64_t needed_ms;          /* the versions must go back to this time */
     struct st_buf states, reverted;
     struct st_remaining_file remaining;
     bool is_presumed;
@@ -76,20 +77,38 @@ static bool is_authored(const struct st_save *save)
                             (save->header.flags & ST_SAVE_ADOPTED) == 0);
 }
 
+struct reverted_range {
+    uint64_t replica, from_ms, to_ms;
+};
+
+/* False: there is no further one. */
+static bool take_range(struct st_str *rest, struct reverted_range *out)
+{
+    struct st_str range = st_take_until(rest, ','), digits = st_take_until(&range, ':');
+    return digits.n == 16 && st_parse_hex64(digits.p, &out->replica) &&
+           st_take_decimal(&range, INT64_MAX / 8, &out->from_ms) && st_take_text(&range, ":") &&
+           st_take_decimal(&range, INT64_MAX / 8, &out->to_ms);
+}
+
 static bool reverts(const struct past_change *undo, const struct past_change *earlier)
 {
     const struct st_change_origin *origin = &earlier->version->origin;
-    for (struct st_str rest = undo->reverted; rest.n > 0;) {
-        struct st_str range = st_take_until(&rest, ','), digits = st_take_until(&range, ':');
-        uint64_t replica, from_ms, to_ms;
-        bool is_valid = digits.n == 16 && st_parse_hex64(digits.p, &replica) &&
-                        st_take_decimal(&range, INT64_MAX / 8, &from_ms) &&
-                        st_take_text(&range, ":") && st_take_decimal(&range, INT64_MAX / 8, &to_ms);
-        if (is_valid && replica == origin->replica_id && origin->time_ms >= from_ms &&
-            origin->time_ms <= to_ms)
+    struct reverted_range range;
+    for (struct st_str rest = undo->reverted; take_range(&rest, &range);)
+        if (range.replica == origin->replica_id && origin->time_ms >= range.from_ms &&
+            origin->time_ms <= range.to_ms)
             return true;
-    }
     return false;
+}
+
+/* 0: it names none, or perhaps not all. */
+static uint64_t first_reverted_ms(const struct past_change *undo)
+{
+    uint64_t first_ms = 0;
+    struct reverted_range range;
+    for (struct st_str rest = undo->reverted; take_range(&rest, &range);)
+        first_ms = first_ms != 0 ? MIN(first_ms, range.from_ms) : range.from_ms;
+    return undo->reverted.n < REVERTED_SIZE_MAX ? first_ms : 0;
 }
 
 /* What is taken back already stays so, even if the selection has the undo as well. */
@@ -153,12 +172,24 @@ static void select_changes(struct file_undo *u, const struct st_take_back *reque
         u->is_presumed |= c->is_selected && (has_writer || (is_deletion && is_by_agent));
     }
     name_selected(u);
+}
 
-    /* If an undo was undone, the lines that came back are no work of whoever did that. So both go too. */
-    for (struct past_change *c = u->changes; c < u->changes + u->count; c++)
-        for (struct past_change *undo = u->changes; c->is_undone && undo < c; undo++)
-            if ((c->save == NULL || c->reverted.n > 0) && reverts(undo, c))
-                c->is_selected = undo->is_selected = true;
+/* The lines that an undo brings back are no work of its author. So it goes too, together with all that it has undone. */
+static void select_undone(struct file_undo *u)
+{
+    for (struct past_change *undo = u->changes; undo < u->changes + u->count; undo++) {
+        uint64_t first_ms = first_reverted_ms(undo);
+        if (undo->is_selected || undo->is_undone || first_ms <= st_tracked_dropped_until_ms(&u->t))
+            continue;
+
+        u->needed_ms = MIN(u->needed_ms, first_ms);
+        for (size_t i = (size_t)(undo - u->changes) + 1; i < u->versions.count; i++) {
+            if (!reverts(undo, &u->changes[i]))
+                continue;
+            u->changes[i].is_selected = undo->is_selected = true;
+            u->count = MAX(u->count, i + 1);
+        }
+    }
 }
 
 /* --- the states of the file ------------------------------------------------------------------- */
@@ -309,17 +340,17 @@ static struct st_taken_item describe(const struct file_undo *u, const char *path
     return item;
 }
 
-int st_file_take_back(strata *s, const struct st_take_back *request,
-                      const struct st_git_users *users, const char *path)
+static int take_back(strata *s, const struct st_take_back *request,
+                     const struct st_git_users *users, const char *path, uint64_t from_ms)
 {
     ST_AUTO(file_undo_release)
     struct file_undo u = {st_tracked_begin_unlisted(s, path), .states = st_buf_new(),
-                          .reverted = st_buf_new(),
+                          .reverted = st_buf_new(), .needed_ms = from_ms,
                           .remaining = {.text = st_buf_new(), .overlaps = st_buf_new()}};
     u.t.reads_recent = true;
     int code = st_tracked_read(&u.t);
     if (code == STRATA_OK)
-        code = st_file_versions_read(s, path, request->since_ms - 1, 0, &u.versions);
+        code = st_file_versions_read(s, path, from_ms - 1, 0, &u.versions);
     if (code != STRATA_OK || u.t.presence.is_view)
         return code;
 
@@ -330,12 +361,15 @@ int st_file_take_back(strata *s, const struct st_take_back *request,
 
     u.saves = st_saves_begin(&u.t, UINT64_MAX);
     select_changes(&u, request, users);
-    if (u.count > 0)
+    select_undone(&u);
+    if (u.count > 0 && u.needed_ms == from_ms)
         find_states(&u);
     bool is_dropped = u.saves.code == ST_NOT_FOUND || u.t.merge.is_dropped;
     code = st_lib_end_with(s, is_dropped ? ST_OK : u.saves.code);
     if (code != STRATA_OK)
         return code;
+    if (u.needed_ms < from_ms)
+        return take_back(s, request, users, path, u.needed_ms);
 
     /* Nobody knows who made the dropped versions. */
     struct st_taken_item dropped = {.name = path, .why = "dropped"};
@@ -354,4 +388,10 @@ int st_file_take_back(strata *s, const struct st_take_back *request,
     }
     bool is_news = item.change != NULL || item.why != NULL || item.overlaps.n > 0;
     return code == STRATA_OK && is_news ? request->visit(request->arg, &item) : code;
+}
+
+int st_file_take_back(strata *s, const struct st_take_back *request,
+                      const struct st_git_users *users, const char *path)
+{
+    return take_back(s, request, users, path, request->since_ms);
 }
