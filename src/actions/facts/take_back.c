@@ -36,6 +36,11 @@ static int add_item(void *result, const struct st_taken_item *item)
         out_row_add(result, "queue_lines", 1);
         return STRATA_OK;
     }
+    if (item->kind == ST_TAKEN_ON_HOLD) {
+        json_t *name = json_string(item->name);
+        out_need_memory(json_array_append_new(json_object_get(result, "on_hold"), name) == 0);
+        return STRATA_OK;
+    }
 
     json_t *entry = item->kind == ST_TAKEN_FILE ? file_json(item)
                     : item->kind == ST_TAKEN_TASK
@@ -121,10 +126,10 @@ int take_back_run(struct action_call *call, struct st_take_back *request)
     if (request->until_ms != 0 && request->until_ms < request->since_ms)
         return action_usage(call, "--until is before --since");
 
-    int code = action_pack(call, "{s:b,s:[],s:[],s:[],s:i,s:{s:i,s:i,s:i,s:i,s:i},s:[]}", "dry_run",
-                           request->is_dry_run, "files", "tasks", "facts", "queue_lines", 0,
-                           "irreversible", "messages", 0, "keys", 0, "landed", 0, "counters", 0,
-                           "rules", 0, "machines");
+    int code = action_pack(call, "{s:b,s:[],s:[],s:[],s:i,s:{s:i,s:i,s:i,s:i,s:i},s:[],s:[]}",
+                           "dry_run", request->is_dry_run, "files", "tasks", "facts", "queue_lines",
+                           0, "irreversible", "messages", 0, "keys", 0, "landed", 0, "counters", 0,
+                           "rules", 0, "machines", "on_hold");
     ST_AUTO(st_buf_release) struct st_buf diff = st_buf_new();
     request->diff = &diff;
     request->visit = add_item;
@@ -168,15 +173,36 @@ static const char *why_words(const json_t *entry)
     return json_is_true(json_object_get(entry, "presumed")) ? " (the author may be presumed)" : "";
 }
 
+static bool is_on_hold(const json_t *result, const json_t *file)
+{
+    const json_t *names = json_object_get(result, "on_hold");
+    for (size_t i = 0; i < json_array_size(names); i++)
+        if (json_equal(json_array_get(names, i), json_object_get(file, "file")))
+            return true;
+    return false;
+}
+
+static void put_on_hold(strata *s, FILE *f, const json_t *names)
+{
+    for (size_t i = 0; i < json_array_size(names); i++)
+        say_line(
+            f, "%-9s  %s", "on hold",
+            say_name(st_path_as_seen(s, json_string_value(json_array_get(names, i))).text).text);
+    if (json_array_size(names) > 0)
+        say_line(f, "what is on hold stays as it is on this machine; answer `strata pending`, then "
+                    "run this again");
+}
+
 static void put_files(strata *s, FILE *f, const json_t *result, bool with_diffs)
 {
     const json_t *files = json_object_get(result, "files");
     for (size_t i = 0; i < json_array_size(files); i++) {
         const json_t *file = json_array_get(files, i),
                      *lines = json_object_get(file, "later_lines");
-        say_line(f, "%-9s  %s%s", out_json_get(file, "change"),
+        bool stays_here = !out_json_has(file, "change", "kept") && is_on_hold(result, file);
+        say_line(f, "%-9s  %s%s%s", stays_here ? "not here" : out_json_get(file, "change"),
                  say_name(st_path_as_seen(s, out_json_get(file, "file")).text).text,
-                 why_words(file));
+                 stays_here ? " (only the shared text goes back)" : "", why_words(file));
         for (size_t k = 0; k < json_array_size(lines); k++) {
             const char *line = json_string_value(json_array_get(lines, k));
             say_line(f, "%9s  stays for a later change: %s", "",
@@ -223,6 +249,7 @@ void take_back_put(strata *s, FILE *f, const json_t *result, bool with_diffs)
                  say_name(out_json_get(one, "attribute")).text, why_words(one));
     if (with_diffs)
         out_put_hunks(f, out_json_get(result, "diff"));
+    put_on_hold(s, f, json_object_get(result, "on_hold"));
     json_object_foreach(json_object_get(result, "irreversible"), key,
                         one) if (json_integer_value(one) > 0)
         say_line(f, "cannot be taken back: %s (%lld)", key, json_integer_value(one));

@@ -10,7 +10,13 @@ bool st_author_fits(const char *by, const char *agent, const char *author, const
 bool st_is_machine_name(strata *s, const char *name);
 bool st_is_client_name(struct st_str name);
 
-enum st_taken_kind { ST_TAKEN_FILE, ST_TAKEN_TASK, ST_TAKEN_FACT, ST_TAKEN_QUEUE_LINE };
+enum st_taken_kind {
+    ST_TAKEN_FILE,
+    ST_TAKEN_TASK,
+    ST_TAKEN_FACT,
+    ST_TAKEN_QUEUE_LINE,
+    ST_TAKEN_ON_HOLD, /* a file that stays as it is in this worktree, whatever is recorded for it */
+};
 
 /* docs/reference/json.md lists the words of `change` and `why`. */
 struct st_taken_item {

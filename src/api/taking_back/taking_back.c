@@ -7,6 +7,7 @@
  */
 #include "api/facts/facts.h"
 #include "api/files/commands/file_take_back.h"
+#include "api/files/list/entry_state.h"
 #include "api/files/recording/appending.h"
 #include "api/files/removals/removal_review.h"
 #include "api/files/rules/candidates.h"
@@ -243,6 +244,19 @@ static int take_back_files(struct st_taking *u)
     return code;
 }
 
+/* A change that is on hold has no record, so it may be that of any author. */
+static int list_files_on_hold(struct st_taking *u)
+{
+    int code = STRATA_OK;
+    const struct st_file_list *files = &u->s->files->registry;
+    for (size_t i = 0; code == STRATA_OK && i < files->count; i++) {
+        struct st_taken_item item = {ST_TAKEN_ON_HOLD, .name = files->list[i].path};
+        if (st_entry_why_held_back(&files->list[i]) != NULL && st_taking_covers(u, item.name))
+            code = u->request->visit(u->request->arg, &item);
+    }
+    return code;
+}
+
 static int take_back(struct st_taking *u, uint64_t *end)
 {
     int code = st_taking_find_places(u);
@@ -260,7 +274,10 @@ static int take_back(struct st_taking *u, uint64_t *end)
     for (size_t i = 0; code == STRATA_OK && i < u->map.count; i++)
         if (u->map.list[i].scope == ST_OF_LAYOUT)
             code = take_back_layout(u, &u->map.list[i]);
-    return code == STRATA_OK && !u->request->only_queues ? take_back_files(u) : code;
+    if (code != STRATA_OK || u->request->only_queues)
+        return code;
+    code = take_back_files(u);
+    return code == STRATA_OK ? list_files_on_hold(u) : code;
 }
 
 int st_take_back(strata *s, struct st_take_back *request)

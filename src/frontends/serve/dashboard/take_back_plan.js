@@ -15,6 +15,7 @@ export const leavesSome = plan =>
   plan.files.some(one => one.overlaps > 0 || one.change === 'dropped') ||
   plan.tasks.some(one => one.why) ||
   plan.facts.some(one => one.change === 'kept') ||
+  plan.on_hold.length > 0 ||
   irreversible(plan).length > 0;
 
 /** @param {string} subject @param {View[]} fate */
@@ -33,6 +34,7 @@ const fileRow = ({ file, change, overlaps, later_lines = [], presumed }) =>
 /** @param {TakenBack} plan */
 export const planRows = plan => [
   plan.files.map(fileRow),
+  plan.on_hold.map(file => row(file, 'on hold, so it stays as it is on this machine; answer its pending item first')),
   plan.tasks.map(one => row(`#${one.task} ${one.title}`, one.change, one.why && ` (${one.why})`)),
   plan.facts.map(one => row(`${one.entity} ${one.attribute}`, one.change)),
   plan.queue_lines > 0 && row('The queue', count(plan.queue_lines, 'line'), ' reverted'),

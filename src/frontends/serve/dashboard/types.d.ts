@@ -200,6 +200,7 @@ interface TakenBack {
   queue_lines: number;
   irreversible: Record<string, number>;
   machines: { replica: string; heard: string | null }[];
+  on_hold: string[];
   undo_command?: string;
 }
 interface Entry extends Origin {

@@ -329,3 +329,20 @@ alone() { # a workspace without a remote, whose folder is tracked
     same "$(grep -c job a/QUEUE.md)" 10
     nothing_is_pending a
 }
+
+@test "files that are on hold are named, and do not count as reverted" {
+    alone
+    for file in a.md notes/{1..12}.md; do put "a/$file" "- $file"; done
+    try 0 -C a status
+    since=$(now)
+    try 0 -C a append a.md -- '- bad'
+    printf '%s\n' '<<<<<<< HEAD' '- worse' ======= '- worst' '>>>>>>> x' >>a/a.md
+    try 0 -C a status
+    rm -r a/notes
+
+    try 0 -C a revert notes --since "$since" --dry-run --json
+    json '.data.on_hold | length == 12'
+    try 0 -C a revert --by laptop --since "$since"
+    for words in 'on hold    a.md' 'on hold    notes/7.md' 'strata pending'; do has "$output" "$words"; done
+    hasnt "$output" reverted
+}
