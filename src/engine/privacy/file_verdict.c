@@ -83,6 +83,7 @@ struct privacy_rule {
     ST_LOGIN_FOLDERS                                                                               \
     " .config/gh .config/gcloud .openclaw/agents/*/sessions .claude/history.jsonl "                \
     ".claude/projects/*/*.jsonl .codex/sessions .codex/history.jsonl"
+#define WORKSPACE_STATE "BOOTSTRAP.md openclaw-workspace-state.json .openclaw"
 #define MANIFESTS                                                                                  \
     "package.json package.yaml package-lock.json npm-shrinkwrap.json pnpm-*.yaml composer.json "   \
     "deno.json bower.json lerna.json nx.json turbo.json vcpkg.json pubspec.yaml environment.yml "  \
@@ -157,7 +158,7 @@ static const struct privacy_rule rules[] = {
     {PRIVATE(ST_SKIP_DREAMS), WHOLE, .signs = ST_IS_AGENT_WORKSPACE,
      .paths = "DREAMS.md dreams.md memory/dreaming memory/.dreams"},
     {PRIVATE("state" ST_OF_THIS_MACHINE), WHOLE, .signs = ST_IS_AGENT_WORKSPACE,
-     .paths = "BOOTSTRAP.md openclaw-workspace-state.json .openclaw"},
+     .paths = WORKSPACE_STATE},
 
     /* Folders that belong to something else. */
     {PRIVATE("Strata's state"), RULES, .signs = ST_IS_STATE},
@@ -492,10 +493,18 @@ bool st_path_is_named_like_credentials(const char *path)
     return false;
 }
 
+bool st_reason_is_of_client_home(const char *reason, const char *path)
+{
+    bool is_of_workspace = st_str_equal(st_str_of(reason), ST_STR(ST_SKIP_DREAMS)) ||
+                           st_name_is_one_of(st_name_of_path(path), WORKSPACE_STATE);
+    return !is_of_workspace &&
+           st_name_matches(ST_STR("*" ST_OF_THIS_MACHINE), st_str_of(reason), true);
+}
+
 bool st_path_is_kept_from_git(const char *path, const char *reason)
 {
-    static const char *const reasons[] = {ST_SKIP_EXCLUDED, ST_SKIP_ADOPTED,  ST_SKIP_DEPENDENCY,
-                                          ST_SKIP_COPY,     ST_SKIP_SESSIONS, ST_SKIP_SETTINGS};
+    static const char *const reasons[] = {ST_SKIP_EXCLUDED, ST_SKIP_ADOPTED, ST_SKIP_DEPENDENCY,
+                                          ST_SKIP_COPY};
     for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++)
         if (st_str_equal(st_str_of(reason), st_str_of(reasons[i])))
             return true;
@@ -503,7 +512,8 @@ bool st_path_is_kept_from_git(const char *path, const char *reason)
     struct st_str name = st_name_of_path(path);
     bool is_folder = name.n > 0 && name.p[name.n] == '/';
     bool has_dependencies = is_folder && st_name_is_one_of(name, ST_DEPENDENCY_FOLDERS);
-    return has_dependencies || st_name_is_one_of(name, ST_CLIENT_SETTINGS) ||
+    return has_dependencies || st_reason_is_of_client_home(reason, path) ||
+           st_name_is_one_of(name, ST_CLIENT_SETTINGS) ||
            st_patterns_cover(PRIVATE_DOT_PATHS, st_str_of(path), false) ||
            st_path_is_named_like_credentials(path);
 }

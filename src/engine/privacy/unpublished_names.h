@@ -11,6 +11,6 @@
 #define ST_CLIENT_SETTINGS                                                                         \
     "openclaw.json clawdbot.json moltbot.json claude_desktop_config.json mcp.json *.mcp.json "     \
     "mcp_*.json mcp-config.json mcp-servers.json mcporter.json settings.local.json "               \
-    "exec-approvals.json"
+    "exec-approvals.json .claude.json*"
 
 #endif

@@ -21,7 +21,7 @@ struct commit_search {
     struct st_commit_scan scan;
     struct st_file_list list;        /* of the main worktree, which has the exceptions of all */
     struct st_buf allowed;           /* paths, each with a NUL */
-    struct st_path_candidates added; /* the commits' files that the list lacks */
+    struct st_path_candidates added; /* the commits' files and folders that the list lacks */
     struct st_map added_numbers;     /* by path; from 1 */
     struct st_map own_paths;         /* see is_users_own() */
     char reason[128];
@@ -102,24 +102,47 @@ static bool is_excepted(struct commit_search *c, const char *path)
 
 #define HELD_REASON "is on hold, because it may have the text of a private file"
 
+static const struct st_path_candidate *find_added(const struct commit_search *c, struct st_str path)
+{
+    size_t number = st_map_get(&c->added_numbers, 0, path);
+    return number > 0 ? &c->added.list[number - 1] : NULL;
+}
+
+/* The outermost name that stays decides, as in the preview. So a folder that the user has pushed, such as hooks/, gets
+ * new files too. Sessions never do. */
+static const char *client_reason(struct commit_search *c, const char *path)
+{
+    for (struct st_str rest = st_str_of(path); rest.n > 0;) {
+        (void)st_take_until(&rest, '/');
+        const struct st_path_candidate *part =
+            find_added(c, (struct st_str){path, strlen(path) - rest.n});
+        if (part == NULL || !st_reason_is_of_client_home(part->skipped, part->path))
+            continue;
+
+        if (strcmp(part->skipped, ST_SKIP_SESSIONS) == 0)
+            return "is among a client's sessions";
+        if (is_users_own(c, part->path))
+            return NULL;
+        return strcmp(part->skipped, ST_SKIP_SETTINGS) == 0
+                   ? "is a client's configuration"
+                   : "is in a part of a client's home that is not shared";
+    }
+    return NULL;
+}
+
 /* A backup script may copy a private file and commit it at once, before any update has judged that name. */
 static const char *unlisted_reason(struct commit_search *c, const struct st_scanned_item *item)
 {
-    size_t number = st_map_get(&c->added_numbers, 0, st_str_of(item->path));
-    if (number == 0)
+    const struct st_path_candidate *file = find_added(c, st_str_of(item->path));
+    if (file == NULL)
         return NULL;
 
-    const struct st_path_candidate *file = &c->added.list[number - 1];
     if (st_str_equal(st_str_of(file->skipped), ST_STR(ST_SKIP_ADOPTED)))
         return "is ignored on another replica, and so is excepted here";
     if (st_str_equal(st_str_of(file->skipped), ST_STR(ST_SKIP_COPY)))
         return "is " ST_SKIP_COPY;
-    if (st_str_equal(st_str_of(file->skipped), ST_STR(ST_SKIP_SESSIONS)))
-        return "is among a client's sessions";
-    if (st_str_equal(st_str_of(file->skipped), ST_STR(ST_SKIP_SETTINGS)))
-        return "is a client's configuration";
     if (file->scope == ST_SCOPE_NONE)
-        return NULL;
+        return client_reason(c, item->path);
 
     struct st_file_entry e = {ST_ENTRY_FILE, file->scope, file->path, file->is_whole, .reason = ""};
     enum st_file_refusal refusal = ST_REFUSAL_NONE;
@@ -129,6 +152,21 @@ static const char *unlisted_reason(struct commit_search *c, const struct st_scan
     if (code != STRATA_OK)
         c->code = code;
     return NULL;
+}
+
+static void add_with_folders(struct commit_search *c, const char *path)
+{
+    for (struct st_str rest = st_str_of(path); rest.n > 0;) {
+        (void)st_take_until(&rest, '/');
+        struct st_str part = {path, strlen(path) - rest.n};
+        char name[ST_PATH_SIZE];
+        (void)snprintf(name, sizeof name, "%.*s", (int)part.n, part.p);
+        if (st_map_get(&c->added_numbers, 0, part) != 0 || st_files_entry(c->s, name) != NULL)
+            continue;
+
+        st_path_candidates_add(&c->added, (struct st_path_candidate){.path = name});
+        *st_map_at(&c->added_numbers, 0, part) = c->added.count;
+    }
 }
 
 static int judge_unlisted(struct commit_search *c)
@@ -141,11 +179,8 @@ static int judge_unlisted(struct commit_search *c)
         int code = c->s->files->loaded ? STRATA_OK : st_files_list(c->s);
         if (code != STRATA_OK)
             return code;
-        if (st_files_entry(c->s, item.path) != NULL)
-            continue;
-
-        st_path_candidates_add(&c->added, (struct st_path_candidate){.path = item.path});
-        *st_map_at(&c->added_numbers, 0, st_str_of(item.path)) = c->added.count;
+        if (st_files_entry(c->s, item.path) == NULL)
+            add_with_folders(c, item.path);
     }
     return c->added_numbers.failed ? st_lib_no_memory(c->s)
                                    : st_path_candidates_judge(c->s, &c->added);

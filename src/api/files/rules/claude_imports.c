@@ -4,6 +4,7 @@
 #include "api/files/list/entry_state.h"
 #include "api/files/list/followed_links.h"
 #include "api/files/rules/candidates.h"
+#include "api/files/rules/kept_from_git.h"
 #include "engine/markdown/import_paths.h"
 
 #include <stdlib.h>
@@ -132,7 +133,11 @@ int st_claude_imports_track(strata *s)
             code = s->error.code;
 
     bool may_import_more = code == STRATA_OK && s->files->registry.count > count;
-    return may_import_more ? st_claude_imports_track(s) : code;
+    if (!may_import_more)
+        return code;
+
+    st_kept_from_git_look_again(s);
+    return st_claude_imports_track(s);
 }
 
 void st_claude_imports_describe(strata *s, void (*say)(void *arg, const char *text), void *arg)

@@ -40,6 +40,8 @@ load ../../../support/client_homes
     echo '@d/old.md @e/new.md' >>a/.claude/CLAUDE.md
     sync_homes a b
     cmp {a,b}/.claude/d/old.md
+    run ! git -C a/.claude check-ignore d/old.md
+    git -C a/.claude check-ignore e/other.md
     put a/.claude/e/new.md 'Came later.'
     sync_homes a b
     cmp {a,b}/.claude/e/new.md

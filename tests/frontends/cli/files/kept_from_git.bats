@@ -195,3 +195,27 @@ pull_spares_exception() { # pull_spares_exception PULL-OPTION...
     git -C a cat-file -e '@{upstream}:MEMORY.md'
     is_not_on_hub stays-here
 }
+
+@test "all that stays in a client's home is left out, and a folder that the user has pushed goes on" {
+    export CLAUDE_CONFIG_DIR=$TOP/a
+    git init -q a
+    put a/hooks/old.sh old
+    git -C a remote add origin "$HUB"
+    usual_backup
+    git -C a push -qu origin HEAD
+    for file in .claude.json shell-snapshots/one.sh tasks/1.json stats-cache.json; do put a/$file "stays-here in $file"; done
+    put a/CLAUDE.md '- A note.'
+    create
+
+    put a/hooks/new.sh new
+    usual_backup
+    git -C hub cat-file -e "$(git -C a rev-parse HEAD):hooks/new.sh"
+
+    put a/backups/.config.1 'stays-here in a new folder'
+    git -C a add -A
+    run ! git -C a commit -m Backup
+    has "$output" "backups/.config.1 is in a part of a client's home"
+    syncs a
+    backup a
+    is_not_on_hub stays-here
+}
