@@ -68,11 +68,7 @@ struct privacy_rule {
     "*.session *.cookies *netrc *htpasswd *pgpass id_dsa* env env.sh *.envrc rclone.conf "         \
     "wallet.dat"
 #define DOT_FILES_WITH_LOGINS ".envrc .npmrc .pypirc .*_history"
-#define CREDENTIAL_STEMS                                                                           \
-    "*credential *credentials credentials* *creds *secret *secrets secrets* client_secret* "       \
-    "client-secret* *token *tokens *password *passwords *apikey *apikeys key keys *-key *_key "    \
-    "*-keys *_keys auth *-auth *_auth auth-profiles *oauth oauth* *cookies *service-account "      \
-    "*service_account service-account* service_account* serviceaccount* kubeconfig*"
+#define CREDENTIAL_STEMS      ST_CREDENTIAL_STEMS " *tokens"
 #define CLIENT_CONFIGURATIONS                                                                      \
     ST_CLIENT_SETTINGS                                                                             \
     " opencode.json* gemini-extension.json plugin.json *.plugin.json settings.json "               \

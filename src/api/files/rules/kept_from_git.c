@@ -25,6 +25,8 @@
 #include "engine/privacy/ignore_lines.h"
 #include "engine/privacy/unpublished_names.h"
 
+#include <stdio.h>
+
 /* Git tries each line on each file, so further names are left to the guard. */
 #define LINES_MAX 5000
 /* A dot folder may be a huge cache, so only this many of its names are searched for credentials. */
@@ -33,9 +35,12 @@
 /* A backup may run before Strata has seen a new file, so the usual names are ignored in advance. */
 #define USUAL_NAMES ".env " ST_DEPENDENCY_FOLDERS " " ST_LOGIN_FOLDERS " " ST_CLIENT_SETTINGS
 #define NAMES_WITHOUT_HOOKS                                                                        \
-    USUAL_NAMES " " ST_CREDENTIAL_FILES " " ST_ENVIRONMENT_FILES " " ST_CREDENTIAL_FOLDERS         \
-                " *token.json tokens.json *credentials.json client_secret*.json auth.json "        \
-                "auth-profiles.json"
+    USUAL_NAMES " " ST_CREDENTIAL_FILES " " ST_ENVIRONMENT_FILES " " ST_CREDENTIAL_FOLDERS
+/* Each gets each of the extensions. A line must match no name that the verdict shares, such as design-tokens.json. */
+#define STEMS_WITHOUT_HOOKS                                                                        \
+    ST_CREDENTIAL_STEMS                                                                            \
+        " tokens token_* token-* *_token_* *-token-* cookies_* cookies-* auth_* auth-*"
+#define LOGIN_EXTENSIONS ".json .txt .yaml .yml"
 
 enum name_kind { EXCEPTION = 'e', SKIPPED = 's', DOT_FOLDER = 'd' };
 
@@ -318,6 +323,18 @@ static bool is_name_in_use(struct ignoring *g, struct st_str pattern)
     return g->paths.count > 0 && st_git_tips_have_name(&g->tips, pattern);
 }
 
+static void add_patterns(struct ignoring *g, const char *stems, struct st_str extension)
+{
+    for (struct st_str rest = st_str_of(stems); rest.n > 0;) {
+        char pattern[64];
+        struct st_str stem = st_take_until(&rest, ' ');
+        (void)snprintf(pattern, sizeof pattern, "%.*s%.*s", (int)stem.n, stem.p, (int)extension.n,
+                       extension.p);
+        if (!is_name_in_use(g, st_str_of(pattern)))
+            st_buf_add_line(&g->lines, st_str_of(pattern));
+    }
+}
+
 /* The later line wins, so the paths come last. */
 static void add_lines(struct ignoring *g, struct st_str names)
 {
@@ -328,12 +345,9 @@ static void add_lines(struct ignoring *g, struct st_str names)
             *st_map_at(&g->paths, 0, path) = may_ignore(g, path.p);
     }
 
-    for (struct st_str rest = st_str_of(g->has_hooks ? USUAL_NAMES : NAMES_WITHOUT_HOOKS);
-         rest.n > 0;) {
-        struct st_str pattern = st_take_until(&rest, ' ');
-        if (!is_name_in_use(g, pattern))
-            st_buf_add_line(&g->lines, pattern);
-    }
+    add_patterns(g, g->has_hooks ? USUAL_NAMES : NAMES_WITHOUT_HOOKS, ST_STR(""));
+    for (struct st_str rest = st_str_of(g->has_hooks ? "" : LOGIN_EXTENSIONS); rest.n > 0;)
+        add_patterns(g, STEMS_WITHOUT_HOOKS, st_take_until(&rest, ' '));
     for (struct st_str rest = st_str_of(g->has_hooks ? "" : ST_TEMPLATE_FILES); rest.n > 0;) {
         st_buf_add_char(&g->lines, '!');
         st_buf_add_line(&g->lines, st_take_until(&rest, ' '));

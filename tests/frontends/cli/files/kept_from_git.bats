@@ -56,7 +56,11 @@ publishes_nothing_local() {
         put a/$file "stays-here in $file"
     done
     if ! has_hooks; then
-        for file in token.json credentials/mail.json other/secrets/bank.md; do put a/$file "stays-here in $file"; done
+        for file in token.json credentials/mail.json other/secrets/bank.md other/token_drive.json other/cookies.txt \
+            other/api_key.yaml; do
+            put a/$file "stays-here in $file"
+        done
+        for file in design-tokens.json tokenizer.json token_count.py; do run ! is_ignored a $file; done
     fi
     usual_backup
     git -C hub grep -q 'A note' "$(git -C a branch --show-current)" --
