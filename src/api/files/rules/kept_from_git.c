@@ -39,7 +39,7 @@
 /* Each gets each of the extensions. A line must match no name that the verdict shares, such as design-tokens.json. */
 #define STEMS_WITHOUT_HOOKS                                                                        \
     ST_CREDENTIAL_STEMS                                                                            \
-        " tokens token_* token-* *_token_* *-token-* cookies_* cookies-* auth_* auth-*"
+    " tokens token_* token-* *_token_* *-token-* cookies_* cookies-* auth_* auth-*"
 #define LOGIN_EXTENSIONS ".json .txt .yaml .yml"
 
 enum name_kind { EXCEPTION = 'e', SKIPPED = 's', DOT_FOLDER = 'd' };
@@ -67,6 +67,12 @@ static bool has_all_hooks(const char *git_dir)
            !st_exists(st_path_in(git_dir, ST_GIT_MISSING_HOOKS).text);
 }
 
+/* Unlike a secret, such a hold is about the whole file, so a backup can go on without it. */
+static bool is_held_whole(const struct st_file_entry *e)
+{
+    return e->refusal == ST_REFUSAL_COPY || e->refusal == ST_REFUSAL_ARCHIVE;
+}
+
 /* A scan does not enter dot folders, so only a refused commit tells of a new file there. */
 static struct causes causes_now(strata *s, const char *git_dir, bool has_names)
 {
@@ -74,9 +80,11 @@ static struct causes causes_now(strata *s, const char *git_dir, bool has_names)
     const struct st_file_list *r = &s->files->registry;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
         bool is_chosen = e->kind == ST_ENTRY_RULE || e->file.is_named || e->file.holds_edits ||
+                         is_held_whole(e) ||
                          (e->kind == ST_ENTRY_FILE && e->scope == ST_SCOPE_LOCAL);
         if (is_chosen && !e->is_dropped)
-            now.of_names += st_checksum(e->path, strlen(e->path)) + st_entry_is_exception(e);
+            now.of_names +=
+                st_checksum(e->path, strlen(e->path)) + st_entry_is_exception(e) + is_held_whole(e);
     }
 
     now.of_git = changed_ns(git_dir, "info/exclude") + has_all_hooks(git_dir);
@@ -220,6 +228,8 @@ static int find_names(strata *s, struct st_buf *out)
         bool is_exception = st_entry_is_exception(e) && !e->is_dropped;
         if (is_exception && !st_path_is_linked(s, e->path) && !has_shared_part(s, e->path))
             add_name(out, EXCEPTION, e->path);
+        if (is_held_whole(e) && !e->is_dropped && !st_path_is_linked(s, e->path))
+            add_name(out, SKIPPED, e->path);
     }
     return st_folders_each_skipped(s, add_skipped, &(struct kept_search){s, .names = out});
 }

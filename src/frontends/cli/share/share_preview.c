@@ -813,6 +813,14 @@ static void put_backups(struct share *sh)
             has_others |= strcmp(reason, ST_SKIP_IGNORED) != 0;
     }
 
+    const json_t *held = json_object_get(sh->files, "held");
+    for (size_t i = 0; i < json_array_size(held); i++) {
+        json_t *file = json_array_get(held, i);
+        if (strcmp(out_json_get(file, "reason"), st_file_refusal_text(ST_REFUSAL_SECRET)) != 0 &&
+            !st_git_tips_have_path(&tips, out_json_get(file, "file")))
+            (void)json_array_append(lacking, file);
+    }
+
     if (!sh->has_clients)
         put_ignored(sh, &git, lacking);
     put_names(

@@ -223,3 +223,19 @@ pull_spares_exception() { # pull_spares_exception PULL-OPTION...
     backup a
     is_not_on_hub stays-here
 }
+
+@test "a backup goes on without an archive or a copy that is on hold, until it is allowed" {
+    put a/MEMORY.md '- A note.'
+    put a/diary.md 'The stays-here diary says that the biopsy is on Monday,' 'and a second line has more.'
+    tar -C a -czf a/early.tgz MEMORY.md
+    create --except diary.md
+    has "$(grep -A1 'Git will ignore' <<<"$output")" early.tgz
+    cp a/diary.md a/journal.md
+    tar -C a -cf a/skill.tar MEMORY.md
+    syncs a
+    usual_backup
+    same "$(git -C a ls-tree --name-only HEAD | xargs)" ".strata-ledger MEMORY.md"
+
+    person 0 -C a track --allow-secret skill.tar
+    run ! is_ignored a skill.tar
+}
