@@ -493,7 +493,7 @@ bool st_reason_is_of_client_home(const char *reason, const char *path)
 {
     bool is_of_workspace = st_str_equal(st_str_of(reason), ST_STR(ST_SKIP_DREAMS)) ||
                            st_name_is_one_of(st_name_of_path(path), WORKSPACE_STATE);
-    return !is_of_workspace &&
+    return !is_of_workspace && !st_name_is_template(path) &&
            st_name_matches(ST_STR("*" ST_OF_THIS_MACHINE), st_str_of(reason), true);
 }
 

@@ -147,7 +147,7 @@ bool st_refusal_is_hold(enum st_file_refusal refusal);
 bool st_reason_is_credentials(const char *reason, const char *path);
 /* The same for any path, also in a dot folder such as .aws. A template such as .env.example is not. */
 bool st_path_is_named_like_credentials(const char *path);
-/* Whether a file or DIR/ that is skipped for this reason belongs to a client's home. */
+/* Whether a file or DIR/ that is skipped for this reason belongs to a client's home. A template does not. */
 bool st_reason_is_of_client_home(const char *reason, const char *path);
 /* Whether Git is to ignore a file or DIR/ that is skipped for this reason, which may be "". */
 bool st_path_is_kept_from_git(const char *path, const char *reason);

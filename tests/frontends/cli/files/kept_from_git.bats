@@ -212,7 +212,9 @@ pull_spares_exception() { # pull_spares_exception PULL-OPTION...
     create
 
     put a/hooks/new.sh new
+    put a/settings.json.example '{}'
     usual_backup
+    git -C a cat-file -e '@{upstream}:settings.json.example'
     git -C hub cat-file -e "$(git -C a rev-parse HEAD):hooks/new.sh"
 
     put a/backups/.config.1 'stays-here in a new folder'
