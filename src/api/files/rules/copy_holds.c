@@ -290,6 +290,11 @@ static bool is_source_of(const struct screened_file *file, const struct st_finge
         return is_older && (is_twin || st_name_is_one_of(name, "*example* *sample* *template*"));
     }
 
+    /* A source that was edited after the last build is the younger one. */
+    bool is_built = st_name_is_one_of(st_str_of(p->path), "dist/* */dist/* build/* */build/*");
+    if (is_built && has_same_name && !has_same_text)
+        return true;
+
     /* `cp` keeps the birth time of a file that it overwrites, and so does a rename. */
     if (file->shared.n > 0)
         return (has_same_name && !has_same_text) ||

@@ -437,3 +437,13 @@ needs_birth_times() {
     syncs a b
     has "$(on b status)" "holds back note.md"
 }
+
+@test "a source that was edited after its build is not held, but an edited copy of another ignored file is" {
+    put a/.gitignore dist/ drafts/
+    diary a/site/dist/index.html a/drafts/plan.md
+    sleep 0.05
+    sed s/first/1st/ a/site/dist/index.html >a/site/index.html
+    sed s/first/1st/ a/drafts/plan.md >a/plan.md
+    share ./ --all
+    same "$(held a copy)" plan.md
+}
