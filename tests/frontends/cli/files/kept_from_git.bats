@@ -56,7 +56,11 @@ publishes_nothing_local() {
         put a/$file "stays-here in $file"
     done
     if ! has_hooks; then
-        for file in token.json credentials/mail.json other/secrets/bank.md; do put a/$file "stays-here in $file"; done
+        for file in token.json credentials/mail.json other/secrets/bank.md other/token_drive.json other/cookies.txt \
+            other/api_key.yaml; do
+            put a/$file "stays-here in $file"
+        done
+        for file in design-tokens.json tokenizer.json token_count.py; do run ! is_ignored a $file; done
     fi
     usual_backup
     git -C hub grep -q 'A note' "$(git -C a branch --show-current)" --
@@ -194,4 +198,46 @@ pull_spares_exception() { # pull_spares_exception PULL-OPTION...
     usual_backup
     git -C a cat-file -e '@{upstream}:MEMORY.md'
     is_not_on_hub stays-here
+}
+
+@test "all that stays in a client's home is left out, and a folder that the user has pushed goes on" {
+    export CLAUDE_CONFIG_DIR=$TOP/a
+    git init -q a
+    put a/hooks/old.sh old
+    git -C a remote add origin "$HUB"
+    usual_backup
+    git -C a push -qu origin HEAD
+    for file in .claude.json shell-snapshots/one.sh tasks/1.json stats-cache.json; do put a/$file "stays-here in $file"; done
+    put a/CLAUDE.md '- A note.'
+    create
+
+    put a/hooks/new.sh new
+    put a/settings.json.example '{}'
+    usual_backup
+    git -C a cat-file -e '@{upstream}:settings.json.example'
+    git -C hub cat-file -e "$(git -C a rev-parse HEAD):hooks/new.sh"
+
+    put a/backups/.config.1 'stays-here in a new folder'
+    git -C a add -A
+    run ! git -C a commit -m Backup
+    has "$output" "backups/.config.1 is in a part of a client's home"
+    syncs a
+    backup a
+    is_not_on_hub stays-here
+}
+
+@test "a backup goes on without an archive or a copy that is on hold, until it is allowed" {
+    put a/MEMORY.md '- A note.'
+    put a/diary.md 'The stays-here diary says that the biopsy is on Monday,' 'and a second line has more.'
+    tar -C a -czf a/early.tgz MEMORY.md
+    create --except diary.md
+    has "$(grep -A1 'Git will ignore' <<<"$output")" early.tgz
+    cp a/diary.md a/journal.md
+    tar -C a -cf a/skill.tar MEMORY.md
+    syncs a
+    usual_backup
+    same "$(git -C a ls-tree --name-only HEAD | xargs)" ".strata-ledger MEMORY.md"
+
+    person 0 -C a track --allow-secret skill.tar
+    run ! is_ignored a skill.tar
 }
