@@ -96,6 +96,20 @@ static int forget_undone_writes(struct st_taking *u, struct st_taken_target *t)
     return code;
 }
 
+/* An archived event does not always say that it was the first. So the selected writes have added a task if it had no
+ * title before them. */
+static int note_addition(struct st_taking *u, struct st_taken_target *task)
+{
+    const struct st_taken_target *title = st_target_find(u, task->entity, "title", "");
+    if (title == NULL || !st_target_is_whole(task, ST_ENTITY_NUMBERED))
+        return STRATA_OK;
+
+    strata_attribute then, now;
+    int code = read_as_of(u, title, title->first_ms - 1, &then, &now);
+    task->is_added = code == STRATA_OK && then.count == 0;
+    return code;
+}
+
 static void add_to_diff(struct st_buf *diff, const struct st_taken_target *t, char sign,
                         const char *value)
 {
@@ -269,6 +283,8 @@ static int take_back(struct st_taking *u, uint64_t *end)
     code = st_taking_find_targets(u, *end);
     for (size_t i = 0; code == STRATA_OK && i < u->count; i++)
         code = forget_undone_writes(u, &u->targets[i]);
+    for (size_t i = 0; code == STRATA_OK && i < u->count; i++)
+        code = note_addition(u, &u->targets[i]);
     if (code == STRATA_OK)
         code = take_back_tasks_and_facts(u);
     for (size_t i = 0; code == STRATA_OK && i < u->map.count; i++)

@@ -123,7 +123,6 @@ static void note_write(struct st_taking *u, struct seen_write w, const char *ent
         t->replica = w.replica;
     }
     t->is_by_agent |= w.is_selected && w.is_by_agent;
-    t->is_added |= w.is_selected && w.event->first && strcmp(w.event->attribute, "title") == 0;
 }
 
 bool st_belongs_to_state(const char *attribute)

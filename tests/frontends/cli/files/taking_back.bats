@@ -346,3 +346,20 @@ alone() { # a workspace without a remote, whose folder is tracked
     for words in 'on hold    a.md' 'on hold    notes/7.md' 'strata pending'; do has "$output" "$words"; done
     hasnt "$output" reverted
 }
+
+@test "a task that was added through the queue is cancelled, also if its records are archived" {
+    put a/QUEUE.md '# Queue' '' '- [ ] rent'
+    create
+    join
+    since=$(now)
+    echo '- [ ] bad' >>b/QUEUE.md
+    syncs b a b a
+    try 0 -C a add later
+    syncs a b a
+    sleep 1.1
+    person 0 -C a archive --older-than 1s
+
+    person 0 -C a revert --by b --since "$since"
+    try 0 -C a list --all --json
+    json '[.data[] | select(.state == "cancelled").title] == ["bad"]'
+}
